@@ -7,12 +7,13 @@ import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Side;
-import java.io.IOException;
+import io.raftify.benchmarks.report.Spread;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToDoubleFunction;
 
 /** The entry point of {@code benchmarks/run-deploy}. */
@@ -20,34 +21,38 @@ public final class DeployBenchmark {
 
     private static final String USAGE = """
             benchmarks/run-deploy [options]
-              --rows A,B    any of throughput, unchanged, changed (all)
+              --rows A,B    any of throughput, queries, canary, unchanged, changed (all)
               --entries N   in the stored map (10000000)
               --rate N      commands per second during a rollout (500)
               --callers N   concurrent callers on a member (64)
-              --rounds N    measurements of each row; rollouts alternate between forward and back (4)
-              --seconds N   length of a measurement of throughput, and of the pause after each replaced member (10)
-              --warm-up N   seconds of unmeasured load on each cluster (60)
+              --rounds N    measurements of each row (4)
+              --rollouts N  measurements of unchanged and changed, which alternate between forward and back (as --rounds)
+              --seconds N   length of a measurement, and of the pause after each replaced member (10)
+              --warm-up N   seconds of unmeasured load on each cluster; each canary gets half of that (60)
               --jvm OPTION  for the members, after -Xmx256m; repeatable, and -D sets a property
               --work DIR    parent of the run's directory (benchmarks/target/deploy)
-            With BENCHMARKS_BASELINE set to a compiled checkout, throughput and unchanged also measure that.
+            With BENCHMARKS_BASELINE set to a compiled checkout, every row also measures that.
+            The rows canary and changed need a baseline of preview 5 or later.
             """;
 
-    private static final List<String> ROWS = List.of("throughput", "unchanged", "changed");
+    private static final List<String> ROWS = List.of("throughput", "queries", "canary", "unchanged", "changed");
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final Settings settings;
     private final List<String> rows;
     private final int rate;
+    private final int rollouts;
     private final Results table = new Results();
 
     /** This checkout's cluster, and then the baseline's. */
     private final List<BeanCluster> clusters = new ArrayList<>();
 
-    private DeployBenchmark(Settings settings, List<String> rows, int rate) {
+    private DeployBenchmark(Settings settings, List<String> rows, int rate, int rollouts) {
         this.settings = settings;
         this.rows = rows;
         this.rate = rate;
+        this.rollouts = rollouts;
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -77,6 +82,7 @@ public final class DeployBenchmark {
                 List.of("--rounds", "4", "--seconds", "10", "--warm-up", "60", "--work", "benchmarks/target/deploy"));
         List<String> rows = ROWS;
         int rate = 500;
+        int rollouts = 0;
         for (int i = 0; i < arguments.length; i += 2) {
             String option = arguments[i];
             if (i + 1 == arguments.length) {
@@ -86,6 +92,7 @@ public final class DeployBenchmark {
             switch (option) {
                 case "--rows" -> rows = List.of(value.split(",", -1));
                 case "--rate" -> rate = Settings.number(option, value);
+                case "--rollouts" -> rollouts = Settings.number(option, value);
                 case "--entries", "--callers", "--rounds", "--seconds", "--warm-up", "--jvm", "--work" ->
                     shared.addAll(List.of(option, value));
                 default -> throw new IllegalArgumentException("Unknown option " + option + ".");
@@ -94,7 +101,8 @@ public final class DeployBenchmark {
         if (!ROWS.containsAll(rows)) {
             throw new IllegalArgumentException("--rows accepts only " + ROWS + ".");
         }
-        return new DeployBenchmark(Settings.parse(shared.toArray(String[]::new)), rows, rate);
+        Settings settings = Settings.parse(shared.toArray(String[]::new));
+        return new DeployBenchmark(settings, rows, rate, rollouts == 0 ? settings.rounds() : rollouts);
     }
 
     private void run() throws Exception {
@@ -102,25 +110,39 @@ public final class DeployBenchmark {
         Files.createDirectories(settings.work());
         try {
             start("current", HostProcess.CLASS_PATH);
-            if (baseline != null && !rows.equals(List.of("changed"))) {
+            if (baseline != null) {
                 start("baseline", baseline.replaceRaftifyIn(HostProcess.CLASS_PATH));
             }
+            // The rollouts come last, because they replace the processes that are warm.
             if (rows.contains("throughput")) {
                 List<Side> sides = clusters.stream()
                         .map(cluster -> new Side(cluster.name(), time -> saturate(cluster, time)))
                         .toList();
-                measure("One build", sides);
+                measure("One build", sides, settings.rounds());
                 report("One build: commands/s", sides, "%,.0f", Measurement::throughput);
+            }
+            if (rows.contains("queries")) {
+                List<Side> sides = clusters.stream()
+                        .map(cluster -> new Side(
+                                cluster.name(),
+                                time -> startQueries(cluster).call(host -> host.stopCallersAfter(time))))
+                        .toList();
+                measure("One build, on a follower", sides, settings.rounds());
+                report("One build, on a follower: queries/s", sides, "%,.0f", Measurement::throughput);
+            }
+            if (rows.contains("canary")) {
+                canaries();
             }
             if (rows.contains("unchanged")) {
                 rollouts("Same results", new Builds.Refactored());
             }
             if (rows.contains("changed")) {
-                closeAllBut(1);
                 rollouts("Changed rule", new Builds.Edited());
             }
         } finally {
-            closeAllBut(0);
+            for (BeanCluster cluster : clusters) {
+                cluster.close();
+            }
             table.write(settings.work().resolve("results.md"));
         }
     }
@@ -136,7 +158,22 @@ public final class DeployBenchmark {
         cluster.start(3);
         cluster.growTo(settings.entries());
         cluster.members().forEach(Rollout::warmUp);
+        List<HostProcess> querying = rows.contains("queries") ? List.of(startQueries(cluster)) : List.of();
         saturate(cluster, settings.warmUp());
+        querying.forEach(follower -> follower.call(host -> host.stopCallersAfter(Duration.ZERO)));
+    }
+
+    /** Starts linearizable queries on a follower, and returns that member. */
+    private HostProcess startQueries(BeanCluster cluster) throws Exception {
+        int callers = settings.callers();
+        int entries = settings.entries();
+        HostProcess follower = cluster.follower();
+        follower.run(host -> {
+            Payments payments = host.bean(Payments.class);
+            host.startCallers(
+                    callers, () -> payments.balance(ThreadLocalRandom.current().nextInt(entries)));
+        });
+        return follower;
     }
 
     private Measurement saturate(BeanCluster cluster, Duration time) throws Exception {
@@ -148,6 +185,44 @@ public final class DeployBenchmark {
         });
     }
 
+    private void canaries() throws Exception {
+        List<Canary> canaries = new ArrayList<>();
+        for (BeanCluster cluster : clusters) {
+            canaries.add(Canary.in(cluster, settings));
+        }
+        canaries("Canary with the same results", canaries, new Builds.Refactored());
+        canaries("Canary with a changed rule", canaries, new Builds.Edited());
+        for (Canary canary : canaries) {
+            canary.remove();
+        }
+    }
+
+    private void canaries(String row, List<Canary> canaries, Payments build) throws Exception {
+        for (Canary canary : canaries) {
+            Canary.Sides sides = canary.deploy(build);
+            String name = canary.cluster().name();
+            measure(row, List.of(sides.alone(), sides.beside()), settings.rounds());
+            table.add(
+                    row + ": failed queries, " + name,
+                    Long.toString(sides.queries().stream()
+                            .mapToLong(Measurement::failures)
+                            .sum()));
+            table.add(
+                    row + ": queries/s, " + name,
+                    Spread.text(
+                            "%,.0f",
+                            sides.queries().stream()
+                                    .mapToDouble(Measurement::throughput)
+                                    .toArray()));
+            for (Side side : List.of(sides.alone(), sides.beside())) {
+                table.add(row + ": commands/s, " + side.label(), side.spread("%,.0f", Measurement::throughput));
+            }
+            table.add(
+                    row + ": commands beside queries / alone, " + name,
+                    sides.beside().over(sides.alone(), Measurement::throughput));
+        }
+    }
+
     private void rollouts(String row, Payments next) throws Exception {
         List<Side> sides = new ArrayList<>();
         for (BeanCluster cluster : clusters) {
@@ -156,7 +231,7 @@ public final class DeployBenchmark {
             sides.add(new Side(
                     cluster.name(), time -> rollout.to(done.size() % 2 == 0 ? next : new Builds.Original()), done));
         }
-        measure(row, sides);
+        measure(row, sides, rollouts);
         report(
                 row + ": longest call / election timeout",
                 sides,
@@ -166,8 +241,8 @@ public final class DeployBenchmark {
         report(row + ": seconds, with the pauses", sides, "%.0f", Measurement::seconds);
     }
 
-    private void measure(String row, List<Side> sides) throws Exception {
-        Side.interleave(sides, settings, PAUSE);
+    private void measure(String row, List<Side> sides, int rounds) throws Exception {
+        Side.interleave(sides, rounds, settings.time(), PAUSE);
         sides.forEach(side -> table.add(row + ": failed calls, " + side.label(), Long.toString(side.failures())));
     }
 
@@ -175,12 +250,6 @@ public final class DeployBenchmark {
         sides.forEach(side -> table.add(name + ", " + side.label(), side.spread(format, figure)));
         if (sides.size() == 2) {
             table.add(name + ", current / baseline", sides.get(0).over(sides.get(1), figure));
-        }
-    }
-
-    private void closeAllBut(int kept) throws IOException {
-        while (clusters.size() > kept) {
-            clusters.remove(clusters.size() - 1).close();
         }
     }
 }

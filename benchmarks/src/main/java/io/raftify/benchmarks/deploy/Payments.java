@@ -1,11 +1,19 @@
 package io.raftify.benchmarks.deploy;
 
 import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.benchmarks.harness.Accounts;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 
-/** A command whose rule differs between {@link Builds}. */
+/** Commands whose rule differs between {@link Builds}. */
 abstract class Payments extends Accounts.Stored {
+
+    /** Empty, except beside a {@link Canary}. */
+    @ReplicatedState
+    private final Map<Long, Long> points = new HashMap<>();
 
     /** Returns what was charged. */
     @ReplicatedCommand("accounts.pay")
@@ -14,6 +22,26 @@ abstract class Payments extends Accounts.Stored {
         int charged = amount + fee(amount);
         map().put(id, new Account(account.balance() - charged, account.owner()));
         return charged;
+    }
+
+    /** Replaces all points by that many entries. */
+    @ReplicatedCommand("accounts.reset-points")
+    public void resetPoints(int entries) {
+        points.clear();
+        for (long id = 0; id < entries; id++) {
+            points.put(id, 0L);
+        }
+    }
+
+    /** Returns the new total. */
+    @ReplicatedCommand("accounts.reward")
+    public long reward(long id, int amount) {
+        return points.merge(id, (long) amount + fee(amount), Long::sum);
+    }
+
+    @ReplicatedQuery
+    public long points(long id) {
+        return Objects.requireNonNull(points.get(id));
     }
 
     protected abstract int fee(int amount);

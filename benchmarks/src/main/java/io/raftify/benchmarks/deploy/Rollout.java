@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
 /** Replaces three members in turn, the leader last, while the other two share a fixed rate of commands. */
 record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
 
-    private static final int LARGEST_AMOUNT = 100;
+    static final int LARGEST_AMOUNT = 100;
 
     /** A query counts toward the time of the command that it follows. */
     private static final int COMMANDS_PER_QUERY = 10;

@@ -120,6 +120,10 @@ public final class BeanCluster implements Target, AutoCloseable {
         return leaders.get(0);
     }
 
+    public HostProcess follower() throws Exception {
+        return members.get((members.indexOf(leader()) + 1) % members.size());
+    }
+
     private void awaitServing() throws Exception {
         for (HostProcess member : members) {
             member.awaitServing();

@@ -22,11 +22,15 @@ public record Side(String label, Load load, List<Measurement> rounds) {
 
     /** Measures each side once in a round, and reverses their order after each round. */
     public static void interleave(List<Side> all, Settings settings, Duration pause) throws Exception {
+        interleave(all, settings.rounds(), settings.time(), pause);
+    }
+
+    public static void interleave(List<Side> all, int rounds, Duration time, Duration pause) throws Exception {
         List<Side> sides = new ArrayList<>(all);
-        for (int round = 1; round <= settings.rounds(); round++) {
+        for (int round = 1; round <= rounds; round++) {
             for (Side side : sides) {
                 Thread.sleep(pause.toMillis());
-                side.rounds.add(side.run("round " + round, settings.time()));
+                side.rounds.add(side.run("round " + round, time));
             }
             Collections.reverse(sides);
         }
