@@ -90,6 +90,8 @@ class Control implements SmartInitializingSingleton {
             case "holds" -> leases.get(subject).valid();
             case "unlock" -> run(leases.remove(subject)::close);
             case "status" -> status();
+            case "build" -> member.getObject().deployment().builds().get(subject);
+            case "deciding" -> member.getObject().deployment().deciding();
             case "warnings" -> member.getObject().warnings();
             default -> throw new IllegalArgumentException(request[0]);
         };

@@ -20,5 +20,10 @@ enum Edit {
     STATE_FIELD,
     NEW_COMMAND,
     /** Payments have version 2 and an upcaster. */
-    VERSION
+    VERSION;
+
+    /** Whether the edit changes the state without changing any result. */
+    boolean isSilent() {
+        return this == SILENT_HEAP || this == SILENT_STORED || this == SETTING || this == TIMER;
+    }
 }

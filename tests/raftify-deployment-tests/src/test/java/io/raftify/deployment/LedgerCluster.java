@@ -73,7 +73,7 @@ final class LedgerCluster implements AutoCloseable {
         List<String> properties = new ArrayList<>(common);
         properties.addAll(List.of(
                 "raftify.node-id=" + name,
-                "raftify.data-dir=" + work.resolve(name),
+                "raftify.data-dir=" + dataOf(name),
                 "raftify.cluster.name=ledger",
                 "raftify.service.enabled=true",
                 "raftify.service.coordination=true",
@@ -95,6 +95,22 @@ final class LedgerCluster implements AutoCloseable {
 
     List<Instance> instances() {
         return Stream.concat(members.stream(), clients.stream()).toList();
+    }
+
+    List<Instance> membersWith(Build build) {
+        return members.stream().filter(member -> member.build().equals(build)).toList();
+    }
+
+    /** Kills the member and deletes its data. */
+    void destroy(Instance member) {
+        member.process.close();
+        assertThat(FileSystemUtils.deleteRecursively(dataOf(member.name).toFile()))
+                .as("whether the data of %s is deleted", member)
+                .isTrue();
+    }
+
+    private Path dataOf(String member) {
+        return work.resolve(member);
     }
 
     Instance leader() {
