@@ -54,6 +54,7 @@ class RollbackPolicyTests {
             assertThat(counter.count()).isEqualTo(2);
         });
         assertThat(output.getAll()).containsOnlyOnce(NOTICE).contains("raftify.proposal.atomic=true");
+        assertThat(output.getAll()).contains("before changing anything, you need to do nothing");
     }
 
     @ParameterizedTest

@@ -569,8 +569,9 @@ public final class DiskIdentity {
         } else if (met != null && !isRejoining(peer, query)) {
             if (announced.add(theirs)) {
                 log.warn(
-                        "Member {} has come back with another disk than the one {} knows it by, and must rejoin. If it does not,"
-                                + " upgrade it or restart it with an empty data directory",
+                        "Member {} has started with another data directory than the one that {} knows. That is normal if you"
+                                + " gave it an empty one: it catches up from the others by itself. Only if it does not become"
+                                + " ready, upgrade raftify there or restart it with an empty data directory",
                         peer,
                         self);
             }

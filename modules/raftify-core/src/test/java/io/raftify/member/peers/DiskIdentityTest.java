@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftify.member.LoggedWarnings;
 import io.raftify.member.TestCluster;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.wire.MemberQuery;
@@ -98,6 +99,18 @@ class DiskIdentityTest {
             assertThat(introductions.eager("n2")).isTrue();
             introductions.answered("n2", report(0, 0));
             assertThat(introductions.refusalOfIncoming("n3", vote(1))).isNull();
+        }
+    }
+
+    @Test
+    void a_peer_that_returns_with_an_empty_directory_is_reported_as_normal() {
+        try (MemberStore first = FileMemberStore.open(directory.resolve("n2"), "test", "n2", 0);
+                MemberStore second = FileMemberStore.open(directory.resolve("n2-again"), "test", "n2", 0);
+                LoggedWarnings log = new LoggedWarnings(DiskIdentity.class)) {
+            ask(of("n2", first));
+            ask(of("n2", second));
+
+            assertThat(log.lines()).anyMatch(line -> line.contains("That is normal if you gave it an empty one"));
         }
     }
 

@@ -255,11 +255,7 @@ public final class CommandAdmission implements RaftNodeListener {
 
     private void report(String peer, PeerNames.Difference difference) {
         if (standsBy(peer)) {
-            log.info(
-                    "The build on {} lacks {}, and takes other arguments for {}",
-                    peer,
-                    difference.lacks(),
-                    difference.differs());
+            deploymentNotices(peer, difference).forEach(log::info);
             return;
         }
         if (!difference.lacks().isEmpty()) {
@@ -272,6 +268,21 @@ public final class CommandAdmission implements RaftNodeListener {
             log.info("The build of the application on {} has now everything that this one has", peer);
         }
         difference.differs().forEach(command -> log.warn("The {}", otherArguments(command, List.of(peer))));
+    }
+
+    /** Describes how a peer's build differs during a deployment, with one message for each kind of difference. */
+    static List<String> deploymentNotices(String peer, PeerNames.Difference difference) {
+        String advice = ". That is normal during a deployment, but some calls can be rejected until it ends."
+                + " Deploy the same build on all members";
+        List<String> notices = new ArrayList<>();
+        if (!difference.lacks().isEmpty()) {
+            String lacking = String.join(", the ", difference.lacks());
+            notices.add(peer + " runs another build, without the " + lacking + advice);
+        }
+        for (String command : difference.differs()) {
+            notices.add(peer + " runs another build, with other parameters for the " + command + advice);
+        }
+        return notices;
     }
 
     private static void reportRuntime(String peer, PeerNames.Difference difference) {

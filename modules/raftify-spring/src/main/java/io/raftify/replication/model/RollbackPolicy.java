@@ -61,8 +61,9 @@ public final class RollbackPolicy {
     public void commandThrew(ReplicatedMethod method) {
         if (!method.atomic() && noticeDue.compareAndSet(true, false)) {
             log.info(
-                    "A command threw an exception and is not atomic, so any changes it had made are kept."
-                            + " For a rollback, declare it atomic = true or set {}=true."
+                    "A command has ended with an exception. If it only refused a call before changing anything, you"
+                            + " need to do nothing. A command that threw an exception and is not atomic keeps the changes"
+                            + " that it had already made. To undo those, declare it atomic = true or set {}=true."
                             + " This is logged once; set the property to false to suppress it.",
                     PROPERTY);
         }
