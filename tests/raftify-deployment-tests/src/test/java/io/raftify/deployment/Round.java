@@ -38,7 +38,7 @@ record Round(Edit visible, Set<Edit> edits, Edit third, Twist twist, boolean inR
         Set<Edit> edits = EnumSet.of(visible);
         // Any other edit would make another build by itself.
         for (int more = visible == Edit.SETTING ? 0 : random.nextInt(4); more > 0; more--) {
-            edits.add(Edit.values()[random.nextInt(Edit.values().length)]);
+            edits.add(List.of(Edit.values()).get(random.nextInt(Edit.values().length)));
         }
         // A setting counts as another build only after all members have run the same code.
         List<Edit> unused = VISIBLE.stream()
@@ -50,7 +50,7 @@ record Round(Edit visible, Set<Edit> edits, Edit third, Twist twist, boolean inR
                 visible,
                 edits,
                 unused.get(random.nextInt(unused.size())),
-                Twist.values()[Math.floorMod(turn, Twist.values().length)],
+                List.of(Twist.values()).get(Math.floorMod(turn, Twist.values().length)),
                 turn % 2 == 0,
                 random.nextBoolean() ? LAST : random.nextInt(3));
     }
