@@ -347,7 +347,7 @@ final class Member implements RaftNode {
 
     @Override
     public DeploymentStatus deployment() {
-        return stateMachine.standby().status();
+        return Referee.of(stateMachine).status();
     }
 
     @Override

@@ -476,12 +476,13 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
-     * Makes this voter's state the cluster's after replicas have diverged. This member serves again, and every diverged member
-     * copies its files to {@code repair/} and takes this state. All keep their logs and votes. A majority of the voters must be
-     * reachable. <b>Whatever only the other states hold is discarded.</b> Repeat the call to continue.
+     * Makes this voter's state the cluster's, after replicas have diverged or while no running voter has a confirmed state. This member
+     * serves again, and the others take its state. A member that had stopped as diverged first copies its files to {@code repair/}.
+     * All keep their logs and votes. A majority of the voters must be reachable. <b>Whatever only the other states hold is
+     * discarded</b>, so first try the remedy that the status names. Repeat the call to continue.
      *
      * @param timeout from now, greater than zero
-     * @return completes with true when all members serve, or false if none had diverged; or exceptionally with {@link
+     * @return completes with true when all members serve, or false if nothing had to change; or exceptionally with {@link
      *     ProposalRejectedException}, as when this member has diverged and another voter has not, or with {@link
      *     OutcomeUnknownException} while a repair is in progress or a member is unreachable
      * @since 0.1.0

@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1.0
  */
-public interface Referee extends Standby {
+@SuppressWarnings("deprecation") // A wrapper that was written for preview 5 may pass on only the notes.
+public interface Referee extends Standby, LeaderNotes {
 
     /** Lets everything pass. */
     Referee NONE = new Referee() {};
 
-    /** The referee of a state machine. A wrapper passes it on with {@link StateMachine#standby()}. */
+    /** The referee of a state machine. A wrapper passes it on with {@link StateMachine#standby()} or {@link StateMachine#leaderNotes()}. */
     static Referee of(StateMachine stateMachine) {
-        return stateMachine.standby() instanceof Referee referee ? referee : NONE;
+        if (stateMachine.standby() instanceof Referee referee) {
+            return referee;
+        }
+        return stateMachine.leaderNotes() instanceof Referee referee ? referee : NONE;
     }
 
     /** What the member does with its next committed entry. */
@@ -148,9 +152,11 @@ public interface Referee extends Standby {
     // Leading
 
     /** This member leads in that term; 0 if it does not lead. Called between entries. */
+    @Override
     default void leads(long term) {}
 
     /** Why this member may not append commands in that term, without a final period; null if it may. */
+    @Override
     default @Nullable String refusal(long term) {
         return null;
     }
@@ -161,6 +167,7 @@ public interface Referee extends Standby {
     }
 
     /** See {@link RaftNode#enableCommands}. */
+    @Override
     default boolean enableCommands() {
         return false;
     }

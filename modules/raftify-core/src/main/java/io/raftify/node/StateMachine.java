@@ -82,7 +82,7 @@ public interface StateMachine {
     }
 
     /**
-     * Members no longer call this method.
+     * A state machine that wraps that of the replicated beans can pass this on in place of {@link #standby()}.
      *
      * @since 0.1.0
      * @deprecated pass on {@link #standby()} instead

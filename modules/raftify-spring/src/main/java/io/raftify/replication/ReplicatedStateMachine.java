@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.PeerTables;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
@@ -165,6 +167,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     public Standby standby() {
         return Objects.requireNonNullElse(deployments.prepared(), Standby.NONE);
+    }
+
+    @Override
+    @Deprecated
+    public LeaderNotes leaderNotes() {
+        return Objects.requireNonNullElse(deployments.prepared(), Referee.NONE);
     }
 
     long lastCommand() {

@@ -5,6 +5,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
 import io.raftify.member.consensus.Replica;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.StateMachine;
 import io.raftify.node.TimingListener;
 import java.util.List;
@@ -30,7 +31,7 @@ public record ApplyParts(
             TimingListener timing) {
         RaftNodeSettings settings = context.settings();
         AppliedIndex applied = new AppliedIndex();
-        Parking parking = new Parking(context.self(), settings.electionTimeout(), stateMachine.standby(), onParked);
+        Parking parking = new Parking(context.self(), settings.electionTimeout(), Referee.of(stateMachine), onParked);
         DiskRoom room = new DiskRoom(settings, members, context.store(), peersShortOfRoom);
         SnapshotSchedule schedule = new SnapshotSchedule(
                 settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);

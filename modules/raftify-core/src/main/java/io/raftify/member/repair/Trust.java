@@ -17,6 +17,7 @@ import io.raftify.node.PeerStatus;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
 import io.raftify.transport.CallFailure;
@@ -138,7 +139,7 @@ final class Trust {
         if (unusable == null
                 && run.member().divergence() == null
                 && status.parked() != null
-                && !stateMachine.standby().canBeTrusted()) {
+                && !Referee.of(stateMachine).canBeTrusted()) {
             unusable = "this member is parked, not diverged: " + status.parked();
         }
         if (unusable == null

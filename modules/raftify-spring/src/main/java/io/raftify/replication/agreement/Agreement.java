@@ -159,8 +159,11 @@ public final class Agreement {
     /** For each peer that wants a copy, the index that the copy must have reached. */
     private final Map<String, Long> copyRequests = new LinkedHashMap<>();
 
-    /** A mark at which the member no longer pauses, because its seal will not come or takes too long. */
-    private long abandonedMark;
+    /** A mark whose seal will not come, because the member has seen a later mark or term. */
+    private long cancelledMark;
+
+    /** A mark whose seal takes too long for a query or a copy. */
+    private long overdueMark;
 
     private boolean awaitsCopy;
     private int copyAttempts;
@@ -438,7 +441,9 @@ public final class Agreement {
         }
         // A seal confirms the state at its mark. Under load, a member that went on would have left that state when the
         // seal arrives.
-        boolean pauses = openMark == index && openMark != abandonedMark && openMark != 0 && needsSealedState();
+        boolean needsThisSeal = openMark == index && openMark != overdueMark && needsSealedState();
+        // Each command adds to the changes in memory, which only a snapshot releases. So no timeout ends this pause.
+        boolean pauses = openMark != 0 && openMark != cancelledMark && (needsThisSeal || cannotStore());
         return pauses ? Next.LOOK_AHEAD : Next.APPLY;
     }
 
@@ -527,7 +532,7 @@ public final class Agreement {
     private void foresee(Entry entry) {
         require(next() == Next.LOOK_AHEAD, "the shell looks ahead only if next() says so");
         if (entry.term() != term || entry.content() instanceof Mark) {
-            abandonedMark = openMark;
+            cancelledMark = openMark;
         } else if (entry.content() instanceof Seal seal && seal.mark() == openMark) {
             receive(seal);
         }
@@ -653,9 +658,11 @@ public final class Agreement {
 
     /** Whether something waits that only the seal of the current state can let out. */
     private boolean needsSealedState() {
-        return (readerWaits && !mayServeReaders())
-                || (snapshotDue && !mayExposeState())
-                || (!copyRequests.isEmpty() && !isSealed());
+        return (readerWaits && !mayServeReaders()) || cannotStore() || (!copyRequests.isEmpty() && !isSealed());
+    }
+
+    private boolean cannotStore() {
+        return snapshotDue && !mayExposeState();
     }
 
     private boolean wantsSeal() {
@@ -811,7 +818,8 @@ public final class Agreement {
         lastDoubt = 0;
         lastContradiction = 0;
         lastErratic = 0;
-        abandonedMark = 0;
+        cancelledMark = 0;
+        overdueMark = 0;
         earlySeal = null;
         disputed = false;
         answeredLastCommand = false;
@@ -970,7 +978,7 @@ public final class Agreement {
 
     /** A timeout ends a pause, but it never decides whose state counts. */
     private void giveUp() {
-        abandonedMark = openMark;
+        overdueMark = openMark;
         postponed |= wait == Wait.SWITCH || wait == Wait.REPORTS;
         handingOver = false;
         recounting = false;

@@ -281,15 +281,14 @@ public final class Deployment implements Referee, AutoCloseable {
 
     @Override
     public void failed(String reason) {
-        Shell shell = shell();
         Cause cause = Cause.UNKNOWN_ENTRY;
         if (divergence.reason() != null) {
             cause = Cause.DIVERGED;
-        } else if (shell.digests.hasOtherCommands() || state.refusal() != null) {
+        } else if (state.refusal() != null || (shell().digests.hasOtherCommands() && isOn())) {
             // A replay that contradicts its record has other inputs than before, just like another build.
-            cause = isOn() || state.refusal() != null ? Cause.OTHER_BUILD : cause;
+            cause = Cause.OTHER_BUILD;
         }
-        shell.fail(cause, reason);
+        shell().fail(cause, reason);
     }
 
     @Override

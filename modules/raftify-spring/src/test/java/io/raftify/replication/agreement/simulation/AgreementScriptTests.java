@@ -652,6 +652,24 @@ class AgreementScriptTests {
     }
 
     @Test
+    void unconfirmedMemberThatNeedsASnapshotAppliesNothingUntilTheSealArrives() {
+        Agreement rules = started();
+        Digest digest = State.INITIAL.digest();
+        rules.step(applied(1, Y.id(), null));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.Captured(2, digest));
+        rules.step(applied(3, Y.id(), null));
+        assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
+
+        rules.step(new Event.SnapshotDue());
+        rules.step(new Event.TimedOut());
+        assertThat(rules.next()).isEqualTo(Agreement.Next.LOOK_AHEAD);
+
+        rules.step(new Event.Foreseen(new Entry(4, 1, new Entry.Seal(2, digest, Y.id()), null)));
+        assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
+    }
+
+    @Test
     void leaderSealsForAPeerThatDoesNotKnowTheLastSeal() {
         Script cluster = new Script(1, 1, X);
         cluster.perform(Kind.COMPARE, 0);

@@ -1,0 +1,56 @@
+package io.raftify.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class RefereeTests {
+
+    private final Referee referee = new Referee() {};
+
+    @Test
+    void wrapperCanPassOnTheStandby() {
+        StateMachine wrapper = new Wrapper() {
+            @Override
+            public Standby standby() {
+                return referee;
+            }
+        };
+
+        assertThat(Referee.of(wrapper)).isSameAs(referee);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void wrapperOfPreview5CanPassOnOnlyTheNotes() {
+        StateMachine wrapper = new Wrapper() {
+            @Override
+            public LeaderNotes leaderNotes() {
+                return referee;
+            }
+        };
+
+        assertThat(Referee.of(wrapper)).isSameAs(referee);
+    }
+
+    @Test
+    void anyOtherStateMachineHasNoReferee() {
+        assertThat(Referee.of(new Wrapper())).isSameAs(Referee.NONE);
+    }
+
+    private static class Wrapper implements StateMachine {
+
+        @Override
+        public byte[] apply(CommittedCommand command) {
+            return new byte[0];
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(StoredSnapshot snapshot) {}
+    }
+}
