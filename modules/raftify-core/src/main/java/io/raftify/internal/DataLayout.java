@@ -116,6 +116,9 @@ public final class DataLayout {
     /** A copy of a small state, which erasure must delete. */
     public static final String REPLAY_STATE = "state.v1";
 
+    /** The log index of a command in which the member hangs or has failed. */
+    public static final String REPLAY_UNFINISHED = "unfinished.v1";
+
     /** Hashes of the settings that commands read, as all members once had them. */
     public static final String SHARED_SETTINGS = "shared-settings";
 

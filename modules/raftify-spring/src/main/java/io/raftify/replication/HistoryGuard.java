@@ -106,6 +106,10 @@ public final class HistoryGuard implements AutoCloseable {
                 }
             });
 
+            CommandInProgress running = machine.inProgress();
+            if (running != null && machine.isStuck()) {
+                started.unfinished(running.index());
+            }
             if (index == indexAtLastTick) {
                 machine.ifIdle(started::idle);
                 if (index != failedIndex) {

@@ -302,6 +302,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             throw unsupported;
         } catch (RuntimeException | Error failure) {
             gate.condemn("applying entry " + command.index() + " failed: " + failure.getMessage());
+            if (history != null) {
+                history.unfinished(command.index());
+            }
             throw failure;
         }
     }
@@ -535,7 +538,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         @Override
         public Supplier<List<FieldPart>> capture(boolean confirmed) {
             synchronized (ReplicatedStateMachine.this) {
-                return guarded.capture(origin.lastCommand(), confirmed);
+                return guarded.capture(origin.lastCommand(), confirmed, uncompared());
             }
         }
 

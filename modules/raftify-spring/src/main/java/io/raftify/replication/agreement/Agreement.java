@@ -132,6 +132,9 @@ public final class Agreement {
     /** Whether the replay record shows that the last command was answered with the outcome that it has here. */
     private boolean answeredLastCommand;
 
+    /** The command that the deciding build did not finish here; 0 if there is none, or if a note shows that a leader has finished it. */
+    private long unfinished;
+
     /** The last command whose note this member has contradicted. */
     private long lastContradiction;
 
@@ -244,6 +247,8 @@ public final class Agreement {
         } else if (event instanceof Event.StoreFailed) {
             storing = false;
             snapshotDue |= mustStore;
+        } else if (event instanceof Event.Unfinished next) {
+            unfinished = standing == CONFIRMED || claim() == Claim.ANSWERED ? next.command() : 0;
         } else if (event instanceof Event.Failed) {
             stop(COPYING);
         } else if (event instanceof Event.Doubted) {
@@ -465,6 +470,9 @@ public final class Agreement {
         }
         if (standing == CONFIRMED) {
             confirmedThrough = entry.index();
+        }
+        if (entry.note() != null && entry.note().command() >= unfinished) {
+            unfinished = 0;
         }
         if (entry.note() != null && !matches(entry.note())) {
             contradict(entry.note());
@@ -823,6 +831,7 @@ public final class Agreement {
         earlySeal = null;
         disputed = false;
         answeredLastCommand = false;
+        unfinished = 0;
         storing = false;
         mustStore = false;
         awaitsCopy = false;
@@ -1116,8 +1125,8 @@ public final class Agreement {
     private void appendSeal(Digest digest, Purpose purpose) {
         recounting = false;
         Claim claim = claim();
-        if (claim == Claim.ANSWERED || claim == Claim.TRUSTED) {
-            actions.add(new Action.Warn(claim, claim == Claim.ANSWERED ? lastSeal.mark() : 0));
+        if (claim != Claim.NONE && claim != Claim.HELD) {
+            actions.add(new Action.Warn(claim, claim == Claim.TRUSTED ? 0 : lastSeal.mark()));
         }
         // Only a switch drops data for all members.
         append(
@@ -1219,7 +1228,19 @@ public final class Agreement {
         // An only voter has nobody to copy from. It goes by its replay record, which tolerates results that vary.
         boolean matchesNotes = lastContradiction <= lastSeal.mark() || voters.size() == 1;
         boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && matchesNotes;
+        if (unfinished > lastSeal.mark() && contradictsNothing) {
+            return Claim.UNFINISHED;
+        }
         return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
+    }
+
+    /**
+     * Whether a command has stopped the whole cluster, so that only another build can get past it. A voter that had finished the
+     * command with another result would have stopped at its replay record.
+     */
+    private boolean isStoppedByCommand(List<Report> current) {
+        return count(current, voter -> voter.standing() == UNCONFIRMED) == voters.size()
+                && count(current, voter -> voter.claim() != Claim.UNFINISHED) < quorum();
     }
 
     /** A leader that is not confirmed looks for a voter that is. Only if there is none does a claim count. */
@@ -1235,8 +1256,12 @@ public final class Agreement {
         if (!knowsAllVoters(current)) {
             return Wait.REPORTS;
         }
-        Predicate<Report> mayTakeOver = voter ->
-                voter.claim() == Claim.TRUSTED || (voter.claim() != Claim.NONE && mayDecide(voter.build(), current));
+        Predicate<Report> mayTakeOver = voter -> switch (voter.claim()) {
+            case NONE -> false;
+            case HELD, ANSWERED -> mayDecide(voter.build(), current);
+            case UNFINISHED -> isStoppedByCommand(current) && mayDecide(voter.build(), current);
+            case TRUSTED -> true;
+        };
         if (mayTakeOver.test(report())) {
             // The seal is a switch, because this build has computed the commands since the last seal.
             seal(Purpose.SWITCH, false);

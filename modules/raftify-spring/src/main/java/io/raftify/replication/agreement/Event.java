@@ -24,6 +24,9 @@ public sealed interface Event {
      */
     record Applied(Entry entry, long outcomes, boolean recorded, boolean erratic) implements Event {}
 
+    /** The next entry is a command in which this member hung or failed before its restart, when it ran the deciding build. */
+    record Unfinished(long command) implements Event {}
+
     /** The member could not apply the next entry, or the entry contradicts its replay record. Its state is no longer usable. */
     record Failed() implements Event {}
 

@@ -42,6 +42,8 @@ public record Report(
         HELD,
         /** The member answered the last command before it restarted, and has now computed the same outcomes again. */
         ANSWERED,
+        /** The same, except that the member hung or failed in a command, and has answered nothing from there on. */
+        UNFINISHED,
         /** An operator has chosen this state. */
         TRUSTED
     }

@@ -1,5 +1,6 @@
 package io.raftify.replication.deploy;
 
+import io.raftify.replication.agreement.Event;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
@@ -42,6 +43,11 @@ public final class RunningCommand {
                     + ", and a member of an earlier release cannot confirm it");
         }
         return shell.isDoubted();
+    }
+
+    /** See {@link Event.Unfinished}. Call before {@link #begin}. */
+    public void wasUnfinished(long index) {
+        shell.step(new Event.Unfinished(index));
     }
 
     /** The entry is about to change the state. */

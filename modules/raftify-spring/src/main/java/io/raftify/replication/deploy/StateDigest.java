@@ -1,5 +1,6 @@
 package io.raftify.replication.deploy;
 
+import io.raftify.replication.divergence.PeerVersions;
 import io.raftify.replication.agreement.Digest;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.wire.CommandPart;
@@ -33,7 +34,7 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         NONE,
         /** The fields whose types differ. The member's replay record checks those with its copy of the state. */
         OTHER_TYPES,
-        /** Whatever cannot be compared. Without standbys, a member would otherwise stop after every change of a type. */
+        /** Whatever cannot be compared, except for its size. Without standbys, a member would otherwise stop after every change of a type. */
         ALL_UNKNOWN,
         /** Everything. A member without peers has nobody to copy from, so its replay record alone judges another build. */
         ALL
@@ -87,6 +88,9 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
             }
             if (!isSame(mine, theirs, other)) {
                 (isSkipped(mine, theirs, other) ? skipped : different).add(mine.getName());
+            }
+            if (theirs != null && skipped.contains(mine.getName()) && hasOtherSize(mine, theirs, other)) {
+                different.add(mine.getName() + PeerVersions.SIZE);
             }
         }
         for (FieldPart theirs : unpaired.values()) {
@@ -142,6 +146,11 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
                         || uncompared.contains(field.getName())
                         || other.uncompared.contains(field.getName());
         };
+    }
+
+    private boolean hasOtherSize(FieldPart field, FieldPart counterpart, StateDigest other) {
+        boolean known = field.hasSize() && counterpart.hasSize();
+        return toleranceWith(other) == Tolerance.ALL_UNKNOWN && known && field.getSize() != counterpart.getSize();
     }
 
     private Tolerance toleranceWith(StateDigest other) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerVersions {
 
     /** Follows a field's name in place of a digest that holds its size. */
-    static final String SIZE = " (size)";
+    public static final String SIZE = " (size)";
 
     private static final Logger log = LoggerFactory.getLogger(PeerVersions.class);
     private static final String PART = "code-version";

@@ -154,6 +154,17 @@ public final class History {
             open(directory, command);
         }
         confirmedByRecord = false;
+        ReplayRecord open = record;
+        if (open != null && check == null && open.isUnfinished(command.index())) {
+            deployments.ifPresent(deployment -> deployment.command().wasUnfinished(command.index()));
+        }
+    }
+
+    /** The running command hangs or has failed. The record then lets a build that mends it continue. Callable from any thread. */
+    public void unfinished(long index) {
+        if (check == null && deployments.test(deployment -> deployment.command().counts())) {
+            record().ifPresent(open -> open.addUnfinished(index));
+        }
     }
 
     private void open(Path directory, CommittedCommand first) {
@@ -301,16 +312,17 @@ public final class History {
     }
 
     /** See {@link io.raftify.replication.deploy.LocalState#capture}. */
-    public Supplier<List<FieldPart>> capture(long lastCommand, boolean confirmed) {
+    public Supplier<List<FieldPart>> capture(long lastCommand, boolean confirmed, Set<String> uncompared) {
         boolean keeps = confirmed && check == null;
         Set<String> newFields = parts.newFields();
+Map<String, Long> sizes = orElse(() -> digests.sizes(uncompared), Map.of());
         Supplier<Map<String, byte[]>> captured = orElse(sampler::captureForRules, Map::of);
         return () -> {
             Map<String, byte[]> fields = orElse(captured, Map.of());
             if (keeps && !fields.isEmpty()) {
                 recordDigests(lastCommand, fields);
             }
-            return parts.of(fields, newFields);
+            return parts.of(fields, newFields, sizes);
         };
     }
 

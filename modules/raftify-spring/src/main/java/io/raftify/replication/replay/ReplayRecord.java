@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import java.nio.charset.StandardCharsets;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.divergence.CpuBudget;
@@ -55,6 +56,10 @@ public final class ReplayRecord implements AutoCloseable {
     private long lastIndex;
     private long retryAt = System.nanoTime();
     private boolean unsynced;
+
+    /** The log index of the command in which this member hangs or has failed, as its file has it; empty if there is none. */
+    private String unfinished = "";
+
     private volatile boolean failing;
     private boolean closed;
 
@@ -83,6 +88,8 @@ public final class ReplayRecord implements AutoCloseable {
             }
             files.put(Long.parseLong(name.substring(0, name.indexOf('.'))), segment.lastIndex());
             number = files.lastKey();
+        } else if (name.equals(DataLayout.REPLAY_UNFINISHED)) {
+            unfinished = Files.readString(file, StandardCharsets.ISO_8859_1);
         }
     }
 
@@ -111,8 +118,35 @@ public final class ReplayRecord implements AutoCloseable {
                 .toList();
     }
 
+    /** Records that this member has answered nothing from that command on, unless the command has just ended. */
+    synchronized void addUnfinished(long index) {
+        if (closed || index <= lastIndex || isUnfinished(index)) {
+            return;
+        }
+        flush();
+        unfinished = Long.toString(index);
+        try {
+            createDirectory();
+            Files.writeString(directory.resolve(DataLayout.REPLAY_UNFINISHED), unfinished);
+        } catch (IOException failure) {
+            failed(failure);
+        }
+    }
+
+    synchronized boolean isUnfinished(long index) {
+        return !unfinished.isEmpty() && unfinished.equals(Long.toString(index));
+    }
+
+    private void forgetUnfinished() {
+        if (!unfinished.isEmpty()) {
+            unfinished = "";
+            delete(directory.resolve(DataLayout.REPLAY_UNFINISHED));
+        }
+    }
+
     /** Buffers an outcome. */
     public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
+        forgetUnfinished();
         Segment.put(OutcomeHash.of(command, outcome), batch);
         lastIndex = command.index();
         if (batch.position() >= BATCH_BYTES) {
@@ -189,12 +223,16 @@ public final class ReplayRecord implements AutoCloseable {
         closeFile();
     }
 
-    private FileOutputStream nextFile() throws IOException {
-        closeFile();
+    private void createDirectory() throws IOException {
         if (!Files.isDirectory(directory)) {
             // Without its parents: a data directory that was deleted must stay deleted.
             Files.createDirectory(directory, permissions("rwx------"));
         }
+    }
+
+    private FileOutputStream nextFile() throws IOException {
+        closeFile();
+        createDirectory();
         Path file = Files.createFile(file(++number), permissions("rw-------"));
         files.put(number, lastIndex);
         FileOutputStream opened = new FileOutputStream(file.toFile());
@@ -259,6 +297,7 @@ public final class ReplayRecord implements AutoCloseable {
     public synchronized void clear() {
         batch.clear();
         closeFile();
+        forgetUnfinished();
         deleteBefore(Long.MAX_VALUE);
         delete(directory.resolve(DataLayout.REPLAY_STATE));
     }

@@ -694,6 +694,51 @@ class AgreementScriptTests {
         assertThat(rules.report().claim()).isEqualTo(Report.Claim.ANSWERED);
     }
 
+    @Test
+    void mendedBuildContinuesOnceAllVotersRunItAfterACommandHasStoppedTheCluster() {
+        Agreement leader = mended("n0", true);
+        leader.step(new Event.Elected(2));
+        leader.step(new Event.Heard(mended("n1", true).report()));
+        leader.step(new Event.Silent("n2"));
+        assertThat(leader.waitsFor()).isEqualTo(Wait.DECIDING_BUILD);
+
+        assertThat(leader.step(new Event.Heard(mended("n2", false).report())))
+                .contains(new Action.Append(new Entry.Mark(false)));
+    }
+
+    @Test
+    void mendedBuildDoesNotContinueIfAQuorumMayHaveFinishedTheCommand() {
+        Agreement leader = mended("n0", true);
+        leader.step(new Event.Elected(2));
+        leader.step(new Event.Heard(mended("n1", false).report()));
+        leader.step(new Event.Heard(mended("n2", false).report()));
+
+        assertThat(leader.waitsFor()).isEqualTo(Wait.DECIDING_BUILD);
+    }
+
+    @Test
+    void noteOfALeaderThatHasFinishedTheCommandEndsTheClaim() {
+        Agreement rules = mended("n0", true);
+        assertThat(rules.report().claim()).isEqualTo(Report.Claim.UNFINISHED);
+
+        rules.step(new Event.Applied(new Entry(4, 2, new Entry.Blank(), new Entry.Note(2, 2)), 2, false, false));
+        assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
+    }
+
+    /** One of three voters, which has restarted with Y. It had answered X's first command, and Y has now run the second too. */
+    private static Agreement mended(String member, boolean hungInSecondCommand) {
+        Agreement rules = new Agreement(member, Y.id());
+        rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), State.INITIAL.digest(), false));
+        rules.step(new Event.Voters(List.of("n0", "n1", "n2")));
+        rules.step(applied(1, X.id(), null));
+        if (hungInSecondCommand) {
+            rules.step(new Event.Unfinished(2));
+        }
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Command(X.id()), null), 2, false, false));
+        rules.step(new Event.Applied(new Entry(3, 2, new Entry.Blank(), null), 2, false, false));
+        return rules;
+    }
+
     /** The rules of a member with build X and the initial state, without a cluster around them. */
     private static Agreement started() {
         Agreement rules = new Agreement("n1", X.id());
