@@ -1,9 +1,9 @@
 package io.raftify.replication.deploy;
 
-import io.raftify.replication.agreement.Event;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
+import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.deploy.Exposure.Gate;
 import io.raftify.replication.divergence.Divergence;

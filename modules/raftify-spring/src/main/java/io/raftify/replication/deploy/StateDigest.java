@@ -1,7 +1,7 @@
 package io.raftify.replication.deploy;
 
-import io.raftify.replication.divergence.PeerVersions;
 import io.raftify.replication.agreement.Digest;
+import io.raftify.replication.divergence.PeerVersions;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.wire.CommandPart;
 import io.raftify.replication.wire.DigestParts;

@@ -33,7 +33,7 @@ final class FieldParts {
     }
 
     List<FieldPart> of(Map<String, byte[]> digests, Set<String> newFields, Map<String, Long> sizes) {
- return forms.stream()
+        return forms.stream()
                 .map(form -> {
                     long digest = StateDigests.shortened(digests.get(form.name()));
                     boolean initial =
@@ -45,8 +45,8 @@ final class FieldParts {
                             .setDigest(digest)
                             .setInitial(initial)
                             .setUnused(initial && newFields.contains(form.name()));
-Long size = sizes.get(form.name());
-return (size == null ? part : part.setSize(size)).build();
+                    Long size = sizes.get(form.name());
+                    return (size == null ? part : part.setSize(size)).build();
                 })
                 .toList();
     }

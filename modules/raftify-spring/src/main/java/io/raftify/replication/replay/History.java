@@ -315,7 +315,7 @@ public final class History {
     public Supplier<List<FieldPart>> capture(long lastCommand, boolean confirmed, Set<String> uncompared) {
         boolean keeps = confirmed && check == null;
         Set<String> newFields = parts.newFields();
-Map<String, Long> sizes = orElse(() -> digests.sizes(uncompared), Map.of());
+        Map<String, Long> sizes = orElse(() -> digests.sizes(uncompared), Map.of());
         Supplier<Map<String, byte[]>> captured = orElse(sampler::captureForRules, Map::of);
         return () -> {
             Map<String, byte[]> fields = orElse(captured, Map.of());

@@ -1,6 +1,5 @@
 package io.raftify.replication.replay;
 
-import java.nio.charset.StandardCharsets;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.divergence.CpuBudget;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
