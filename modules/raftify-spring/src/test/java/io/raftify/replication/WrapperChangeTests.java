@@ -53,7 +53,8 @@ class WrapperChangeTests {
     }
 
     static final class Money {
-        @Nullable Integer value;
+        @Nullable
+        Integer value;
 
         Money() {}
 
@@ -209,6 +210,22 @@ class WrapperChangeTests {
                         .isThrownBy(() -> convert(position, change.getKey(), change.getValue()))
                         .withMessageContaining(TypePositions.NAME)
                         .withMessageNotContaining("apples"));
+    }
+
+    record CountedStock(Count items) {}
+
+    @ParameterizedTest
+    @EnumSource(names = {"STORED_VALUE", "ARGUMENT"})
+    void mapBecomesAClassOnlyIfEveryKeyIsAField(Position position) throws Refused {
+        ResolvableType counted = ResolvableType.forClass(CountedStock.class);
+        Typed matching = new Typed(new Stock(Map.of("items", 3)));
+
+        assertThat(convert(position, matching, counted)).isEqualTo(new CountedStock(new Count(3)));
+        assertThat(convert(position, new Typed(new CountedStock(new Count(3))), matching.type))
+                .isEqualTo(matching.value);
+        assertThat(List.of(Map.of("apples", 3), Map.of("apples", 0), Map.of("items", 3, "apples", 0)))
+                .allSatisfy(items -> assertThatExceptionOfType(Refused.class)
+                        .isThrownBy(() -> convert(position, new Typed(new Stock(items)), counted)));
     }
 
     @ParameterizedTest

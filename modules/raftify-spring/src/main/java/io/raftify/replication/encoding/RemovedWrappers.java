@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +25,8 @@ import org.springframework.util.ClassUtils;
 final class RemovedWrappers {
 
     private static final int MAX_FORMS = 1_024;
+    private static final List<Class<?>> MAPS =
+            List.of(Map.class, HashMap.class, LinkedHashMap.class, SortedMap.class, NavigableMap.class, TreeMap.class);
     private static final List<String> WHOLE_NUMBERS = List.of("int", "long", "java.lang.Integer", "java.lang.Long");
 
     /** A type within a field, an argument or a result. */
@@ -41,19 +46,27 @@ final class RemovedWrappers {
                 (known, next) -> next.fields.size() > known.fields.size() ? next : known);
     }
 
-    /** Notes the stored name of the property of a Kotlin value class, which the reader may have renamed. */
+    /** Notes that the property of a Kotlin value class was stored under another name, which may also be the key of a map. */
     void addProperty(String place, ValueType valueClass, String name) {
+        if (!Wrappers.isFieldName(name)) {
+            throw losesKey(valueClass);
+        }
         properties.put(new Place(place, valueClass), name);
     }
 
     /**
-     * Does nothing if no object was replaced.
+     * Does nothing if no object was replaced and no property has another name. Such a property needs no proof, because a release may
+     * rename it and change something else too.
      *
      * @param written the hash of the writer's form; 0 if it is unknown
      * @param form describes the reader's types with an edit
-     * @throws UnfitValueException unless the hash proves that all replaced objects were wrappers
+     * @throws UnfitValueException unless the hash proves that all replaced objects were wrappers, or if it proves that a value class was a map
      */
     void requireIn(long written, Function<WrittenForms.Edit, String> form) {
+        if (!properties.isEmpty()
+                && MAPS.stream().anyMatch(map -> WrittenForms.hash(form.apply(withMaps(map))) == written)) {
+            throw losesKey(properties.keySet().iterator().next().type);
+        }
         List<Wrapper> removed = found.values().stream()
                 .filter(wrapper -> !wrapper.fields.isEmpty())
                 .distinct()
@@ -66,7 +79,20 @@ final class RemovedWrappers {
                 return;
             }
         }
-        throw new UnfitValueException("an object with one field cannot be read as " + removed.get(0).content
+        throw losesKey(removed.get(0).content);
+    }
+
+    /** Puts a map from text to its content in the place of each value class whose property has another name. */
+    private WrittenForms.Edit withMaps(Class<?> map) {
+        return (place, type, words) -> properties.containsKey(new Place(place, type))
+                ? map.getName() + "<java.lang.String, "
+                        + WrittenForms.words(ClassUtils.resolvePrimitiveIfNecessary(
+                                type.content().raw())) + ">"
+                : words;
+    }
+
+    private static UnfitValueException losesKey(ValueType type) {
+        return new UnfitValueException("an object with one field cannot be read as " + type
                 + ", because it may have been a map, which would lose its key");
     }
 

@@ -145,7 +145,7 @@ public final class Rewrapping {
         String outer = place;
         for (String name = in.nextName(); name != null; name = in.nextName()) {
             place = type != null && type.isObject() ? WrittenForms.placeOf(type, name) : outer;
-            if (type != null && KotlinValues.wrapsScalar(type.raw()) && Wrappers.isFieldName(name)) {
+            if (type != null && KotlinValues.wrapsScalar(type.raw()) && partOf(type, name) == null) {
                 removed.addProperty(outer, type, name);
             }
             out.writeName(name);

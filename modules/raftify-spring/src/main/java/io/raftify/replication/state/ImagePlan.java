@@ -275,6 +275,11 @@ final class ImagePlan {
         return schemas().anyMatch(schema -> schema.contains(field + ": java."));
     }
 
+    boolean hadField(String field) {
+        return schemas()
+                .anyMatch(schema -> schema.contains("{" + field + ": ") || schema.contains(", " + field + ": "));
+    }
+
     private Stream<String> schemas() {
         return Stream.concat(
                 entries.stream().map(Entry::schema), Entry.classesIn(entries).lines());
@@ -308,7 +313,8 @@ final class ImagePlan {
     }
 
     /** The field whose container the section may refer to; null if there is none. */
-    @Nullable StateField start(int section) {
+    @Nullable
+    StateField start(int section) {
         return of != null ? of.get(name(entries.get(section))) : field(section);
     }
 
@@ -322,17 +328,20 @@ final class ImagePlan {
     }
 
     /** The field that the section is for; null if there is none. */
-    @Nullable StateField field(int section) {
+    @Nullable
+    StateField field(int section) {
         return destinations.get(section).field;
     }
 
     /** The bean that wrote the section itself; null if there is none. */
-    @Nullable BeanState stream(int section) {
+    @Nullable
+    BeanState stream(int section) {
         return destinations.get(section).stream;
     }
 
     /** The part of the library that the section is for; null if there is none. */
-    @Nullable LibraryState library(int section) {
+    @Nullable
+    LibraryState library(int section) {
         return destinations.get(section).library;
     }
 }

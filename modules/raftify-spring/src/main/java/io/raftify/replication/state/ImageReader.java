@@ -12,6 +12,7 @@ import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.Wrappers;
 import io.raftify.replication.graph.GraphReader;
 import io.raftify.replication.graph.Shape;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.state.ImageFormat.ContentStream;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.SectionType;
@@ -52,6 +53,9 @@ final class ImageReader implements GraphReader.Roots {
 
     /** Whether this process wrote the image, so that no type can have changed. */
     private final boolean own;
+
+    /** Whether a map in a row is read as a class. A key that is no field is then lost, even if its value is zero. */
+    private boolean keysBecomeFields;
 
     private final boolean keepsConstants;
 
@@ -95,7 +99,7 @@ final class ImageReader implements GraphReader.Roots {
                 others.add(() -> state.useFormatLevel(snapshot.formatLevel()));
             }
             unclaimed.addAll(plan.unclaimed());
-            unknown.lost(plan::wasNullable, plan::isReplaced)
+            unknown.lost(name -> plan.wasNullable(name) || (keysBecomeFields && !plan.hadField(name)), plan::isReplaced)
                     .forEach(name -> unclaimed.add(new UnclaimedData(UnclaimedData.Kind.VALUE_FIELD, name)));
         }
     }
@@ -186,9 +190,12 @@ final class ImageReader implements GraphReader.Roots {
         if (reference != null && reference.rows() > 0 && isConverted(field, section)) {
             // In a row, a map with one entry looks like a wrapper, and would lose its key.
             for (SchemaType.Change change : plan.changes(section, field)) {
-                if (change.was().isMap() && Wrappers.isPlain(change.now())) {
+                if (change.was().isMap()
+                        && (Wrappers.isPlain(change.now())
+                                || KotlinTypes.isValueClass(change.now().raw()))) {
                     throw new UnfitValueException("a map cannot be read as " + change.now());
                 }
+                keysBecomeFields |= change.was().isMap();
             }
         }
         return reader.read(field, schema, value, reference);

@@ -191,6 +191,37 @@ class ChangedTypeTests {
         assertThat(changed).containsOnly(Bare(1, Id(2), listOf(3), listOf(Id(4)), mapOf(5 to "a")))
     }
 
+    data class ByName(val stock: List<Map<String, Int>>)
+
+    data class ByNumber(val stock: List<Map<Long, Int>>)
+
+    data class Counted(val stock: List<Id>)
+
+    open class ByNameHeap : Heap<ByName>()
+
+    open class ByNameMap : Stored<ByName>()
+
+    open class ByNumberHeap : Heap<ByNumber>()
+
+    open class ByNumberMap : Stored<ByNumber>()
+
+    open class CountedHeap : Heap<Counted>()
+
+    open class CountedMap : Stored<Counted>()
+
+    @Test
+    fun `a map with one entry is not a value class with a renamed property`() {
+        val byName = listOf(ByNameHeap::class.java, ByNameMap::class.java)
+        val byNumber = listOf(ByNumberHeap::class.java, ByNumberMap::class.java)
+        val counted = listOf(CountedHeap::class.java, CountedMap::class.java)
+
+        val changed =
+            change(ByName(listOf(mapOf("apples" to 3))), byName, counted) +
+                change(ByNumber(listOf(mapOf(7L to 3))), byNumber, counted)
+
+        assertThat(changed).hasSize(6).doesNotHaveAnyElementsOfTypes(Counted::class.java)
+    }
+
     data class Millis(val value: Long)
 
     data class Span(val value: Duration)
