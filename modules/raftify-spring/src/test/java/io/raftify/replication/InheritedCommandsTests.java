@@ -90,6 +90,52 @@ class InheritedCommandsTests {
         });
     }
 
+    @Test
+    void anInheritedVariableKeepsTheTypeArgumentsOfItsValue() {
+        context(TaggedNumbers.class).run(context -> {
+            TaggedNumbers shelf = context.getBean(TaggedNumbers.class);
+
+            assertThat(shelf.put(new Tagged<>(1L))).isEqualTo(new Tagged<>(1L));
+            assertThat(shelf.putAll(List.of(new Tagged<>(2L), new Tagged<>(3L))))
+                    .containsExactly(new Tagged<>(2L), new Tagged<>(3L));
+            assertThat(shelf.putLast(arrayOf(new Tagged<>(4L)))).isEqualTo(new Tagged<>(4L));
+        });
+    }
+
+    @SafeVarargs
+    @SuppressWarnings("varargs")
+    private static <T> T[] arrayOf(T... values) {
+        return values;
+    }
+
+    record Tagged<V>(V value) {}
+
+    abstract static class Shelf<T> {
+        @ReplicatedState
+        private T last;
+
+        @ReplicatedCommand("shelf.put")
+        public T put(T value) {
+            last = value;
+            return last;
+        }
+
+        @ReplicatedCommand("shelf.put-all")
+        public List<T> putAll(List<T> values) {
+            values.forEach(this::put);
+            return values;
+        }
+
+        @ReplicatedCommand("shelf.put-last")
+        public T putLast(T[] values) {
+            return put(values[values.length - 1]);
+        }
+    }
+
+    abstract static class TaggedShelf<V> extends Shelf<Tagged<V>> {}
+
+    static class TaggedNumbers extends TaggedShelf<Long> {}
+
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static void callErased(Box box, Object value) {
         box.put(value);

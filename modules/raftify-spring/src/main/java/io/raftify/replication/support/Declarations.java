@@ -127,9 +127,12 @@ public final class Declarations {
 
     /** The type with the bean class's type variables resolved, also in an array of one. */
     public static Type resolve(Type declared, Class<?> beanClass) {
-        if (declared instanceof GenericArrayType array
-                && resolve(array.getGenericComponentType(), beanClass) instanceof Class<?> component) {
-            return component.arrayType();
+        if (declared instanceof GenericArrayType array) {
+            Type component = resolve(array.getGenericComponentType(), beanClass);
+            if (component instanceof Class<?> plain) {
+                return plain.arrayType();
+            }
+            return component.equals(array.getGenericComponentType()) ? declared : new ArrayOf(component);
         }
         if (declared instanceof TypeVariable<?> variable
                 && variable.getGenericDeclaration() instanceof Method
@@ -137,11 +140,23 @@ public final class Declarations {
             // Spring would drop the type arguments of the bound.
             return resolve(bound, beanClass);
         }
-        if (hasVariableInWildcard(declared, false)) {
-            return withoutWildcards(declared, beanClass).getType();
-        }
-        return GenericTypeResolver.resolveType(declared, beanClass);
+        Type resolved = GenericTypeResolver.resolveType(declared, beanClass);
+        return hasVariableInWildcard(declared, false) || lacksArguments(resolved)
+                ? withoutWildcards(declared, beanClass).getType()
+                : resolved;
     }
+
+    /** Spring resolves a variable to a raw class, and leaves the variables within its value unresolved. */
+    private static boolean lacksArguments(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return Arrays.stream(generic.getActualTypeArguments()).anyMatch(Declarations::lacksArguments);
+        }
+        return type instanceof TypeVariable<?> variable
+                ? variable.getBounds()[0] == Object.class
+                : type instanceof Class<?> raw && raw.getTypeParameters().length > 0;
+    }
+
+    private record ArrayOf(Type getGenericComponentType) implements GenericArrayType {}
 
     private static boolean hasVariableInWildcard(Type type, boolean inWildcard) {
         if (type instanceof WildcardType wildcard) {
