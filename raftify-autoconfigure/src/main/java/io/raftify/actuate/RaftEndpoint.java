@@ -45,6 +45,7 @@ public final class RaftEndpoint {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final int ENTRIES = 20;
+    private static final int ENTRIES_PER_COMMAND = 10;
 
     private final RaftNode node;
     private final Supplier<List<CommandDescriptor>> commands;
@@ -107,7 +108,8 @@ public final class RaftEndpoint {
      * Commands that this member has applied, oldest first, without their arguments.
      *
      * @param from the index to begin at; without it, the newest
-     * @param entries how many entries to look at, at most {@value RaftNode#MOST_ENTRIES}; 20 if it is not given
+     * @param entries how many entries to look at from there, or how many of the newest commands to list; at most {@value
+     *     RaftNode#MOST_ENTRIES}, and 20 if it is not given
      */
     @ReadOperation
     public List<EntryDescriptor> look(@Selector View view, @Nullable Long from, @Nullable Integer entries) {
@@ -115,12 +117,16 @@ public final class RaftEndpoint {
         if (most < 1 || most > RaftNode.MOST_ENTRIES) {
             throw invalid("'entries' must be between 1 and " + RaftNode.MOST_ENTRIES + ", but is " + most);
         }
-        long first = from != null ? from : node.status().appliedIndex() - most + 1;
+        // Each command can be followed by the entries of a comparison.
+        int range = from != null ? most : Math.min(RaftNode.MOST_ENTRIES, ENTRIES_PER_COMMAND * most);
+        List<CommittedCommand> found =
+                node.commands(from != null ? from : node.status().appliedIndex() - range + 1, range);
         Map<String, CommandDescriptor> known = new TreeMap<>();
         commands.get().stream()
                 .sorted(Comparator.comparingInt(CommandDescriptor::version))
                 .forEach(command -> known.put(command.name(), command));
-        return node.commands(first, most).stream()
+        return found.stream()
+                .skip(Math.max(0, found.size() - most))
                 .map(command -> {
                     String name = commandName.apply(command);
                     return EntryDescriptor.of(command, name, known.get(name));

@@ -18,7 +18,7 @@ final class Log extends Subcommand {
     @Option(
             names = {"-n", "--entries"},
             defaultValue = "20",
-            description = "How many entries to look at. Default: ${DEFAULT-VALUE}")
+            description = "How many commands to list at most. Default: ${DEFAULT-VALUE}")
     private int entries;
 
     @Option(names = "--follow", description = "Goes on with those that come.")
@@ -27,8 +27,10 @@ final class Log extends Subcommand {
     @Override
     void run(Raftify cli) {
         long next = cli.member().get("").path("appliedIndex").asLong() - entries + 1;
-        for (int most = entries; ; most = ENTRIES_AT_ONCE) {
-            JsonNode log = cli.member().get("/log?from=" + Math.max(1, next) + "&entries=" + most);
+        for (String range = "entries=" + entries;
+                ;
+                range = "from=" + Math.max(1, next) + "&entries=" + ENTRIES_AT_ONCE) {
+            JsonNode log = cli.member().get("/log?" + range);
             if (!log.isEmpty()) {
                 next = log.path(log.size() - 1).path("index").asLong() + 1;
                 cli.print(log, () -> show(cli, log));
