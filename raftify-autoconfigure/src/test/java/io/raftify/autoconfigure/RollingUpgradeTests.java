@@ -109,12 +109,14 @@ class RollingUpgradeTests {
         for (int i = 0; i < 1_000; i++) {
             inventory.add("a", 1, "north");
         }
+        RaftNode leader = members.bean(members.leader(), RaftNode.class);
+        await().alias("a mark and a seal follow the last command")
+                .atMost(DEADLINE)
+                .until(() ->
+                        leader.commands(leader.status().appliedIndex() - 1, 2).isEmpty());
         for (String id : members.ids()) {
-            await().atMost(DEADLINE)
-                    .until(() -> members.ids().stream()
-                            .filter(peer -> !peer.equals(id))
-                            .allMatch(peer -> members.bean(id, RaftNode.class).announced(peer, "digests") != null));
             assertThat(members.bean(id, NewInventory.class).at("north")).isEqualTo(1_005);
+            assertThat(members.bean(id, RaftNode.class).warnings()).doesNotContainKeys("statesDiffer", "diverged");
         }
         assertThat(output).doesNotContain("is not deterministic");
     }

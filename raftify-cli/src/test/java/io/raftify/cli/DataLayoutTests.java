@@ -11,6 +11,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.DataLayout;
 import io.raftify.member.FreePorts;
+import io.raftify.node.ClusterChange;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.factory.annotation.Value;
 
 /** Erasure, repair and migration know a data directory only through {@link DataLayout}, so members may write nothing else. */
 @NullMarked
@@ -108,10 +109,7 @@ class DataLayoutTests {
         @ReplicatedState
         private final StoredMap<Integer, String> orders = StoredMap.create();
 
-        private final String nodeId;
-
-        Shop(@Value("${raftify.node-id}") String nodeId) {
-            this.nodeId = nodeId;
+        Shop() {
             CREATED.incrementAndGet();
         }
 
@@ -123,7 +121,7 @@ class DataLayoutTests {
         /** Not deterministic. */
         @ReplicatedCommand("shop.sign")
         public void sign() {
-            orders.put(orders.size(), nodeId);
+            orders.put(orders.size(), UUID.randomUUID().toString());
         }
     }
 
@@ -189,7 +187,11 @@ class DataLayoutTests {
                 shop.order("tea");
                 await().atMost(TIMEOUT).until(() -> created.paths().contains("replay/state.v1"));
                 node(first).compact(TIMEOUT).join();
+                node(first).change(ClusterChange.lead("n1"), TIMEOUT).join();
                 shop.sign();
+                await().atMost(TIMEOUT).until(() -> created.paths().contains("diverged/disabled-commands"));
+                await().atMost(TIMEOUT).until(() -> node(second).status().parked() != null);
+                node(first).trust(TIMEOUT).join();
                 await().atMost(TIMEOUT).until(() -> created.paths().contains("repair/1/cause.txt"));
                 for (WebMember member : List.of(first, second)) {
                     await().atMost(TIMEOUT).until(() -> node(member).status().caughtUp());
@@ -217,7 +219,13 @@ class DataLayoutTests {
     }
 
     private WebMember start(String id, String[] peers) {
-        return WebMember.start(root.resolve(id), List.of(Shop.class), "--raftify.node-id=" + id, peers[0], peers[1]);
+        return WebMember.start(
+                root.resolve(id),
+                List.of(Shop.class),
+                "--raftify.node-id=" + id,
+                "--raftify.repair.from-leader=" + id.equals("n1"),
+                peers[0],
+                peers[1]);
     }
 
     private static String peer(String id) {
