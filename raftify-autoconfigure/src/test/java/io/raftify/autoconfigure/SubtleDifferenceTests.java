@@ -14,6 +14,7 @@ import io.raftify.node.RaftNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +95,25 @@ class SubtleDifferenceTests {
                     .isEqualTo(3);
             assertThat(answer(members.bean("n1", SponsoredShow.class)::sponsorName))
                     .isEqualTo("bakery");
+        }
+    }
+
+    @Test
+    void allMembersCanReturnFromABuildThatHasConvertedTheStateButRunNoCommand() {
+        try (Members members = new Members(3, directory, Addressing.class).start()) {
+            answer(() -> members.bean("n1", Addresses.class).add("Elm Street"));
+
+            for (Class<?> build : List.of(AddressingWithCity.class, Addressing.class, AddressingWithCity.class)) {
+                members.close();
+                members.ids().forEach(id -> members.runs(id, build));
+                members.start();
+                for (String id : members.ids()) {
+                    assertThat(answer(members.bean(id, Addresses.class)::count)).isOne();
+                    PATIENTLY.until(() -> node(members, id).deployment().waitingFor() == null);
+                }
+            }
+            assertThat(answer(() -> members.bean("n2", Addresses.class).add("Oak Street")))
+                    .isEqualTo(2);
         }
     }
 
@@ -360,6 +380,72 @@ class SubtleDifferenceTests {
         @ReplicatedQuery
         public String sponsorName() {
             return sponsor;
+        }
+    }
+
+    // A build that converts the state when it loads it
+
+    interface Addresses {
+        int add(String street);
+
+        int count();
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Addressing {
+        record Street(String street) {}
+
+        static class Streets implements Addresses {
+            @ReplicatedState
+            private final List<Street> all = new ArrayList<>();
+
+            @Override
+            @ReplicatedCommand("addresses.add")
+            public int add(String street) {
+                all.add(new Street(street));
+                return all.size();
+            }
+
+            @Override
+            @ReplicatedQuery
+            public int count() {
+                return all.size();
+            }
+        }
+
+        @Bean
+        Streets addresses() {
+            return new Streets();
+        }
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class AddressingWithCity {
+        record Place(String street, int city) {}
+
+        static class Places implements Addresses {
+            @ReplicatedState
+            private final List<Place> all = new ArrayList<>();
+
+            @Override
+            @ReplicatedCommand("addresses.add")
+            public int add(String street) {
+                all.add(new Place(street, 1));
+                return all.size();
+            }
+
+            @Override
+            @ReplicatedQuery
+            public int count() {
+                return all.size();
+            }
+        }
+
+        @Bean
+        Places addresses() {
+            return new Places();
         }
     }
 

@@ -66,7 +66,8 @@ public interface Referee extends Standby, LeaderNotes {
         /** See {@link RaftNode#snapshot}. */
         CompletableFuture<Long> snapshot();
 
-        boolean isConnected(String peer);
+        /** Whether the peer is connected, and has not failed. A member that has failed still sends its last report. */
+        boolean takesPart(String peer);
 
         Duration electionTimeout();
     }

@@ -53,8 +53,7 @@ class WrapperChangeTests {
     }
 
     static final class Money {
-        @Nullable
-        Integer value;
+        @Nullable Integer value;
 
         Money() {}
 

@@ -400,8 +400,9 @@ public final class Applier {
         outcomes.abandon("this member's state was replaced");
         position = read = index;
         givenIndex = Math.max(givenIndex, index);
-        referee.loaded(index, null);
+        // In the other order, a read would find the member parked although it no longer stands by.
         parking.lift();
+        referee.loaded(index, null);
         stoppedAt = position < givenIndex ? position : Replica.NOT_STOPPED;
         applied.reached(index);
     }

@@ -15,6 +15,7 @@ import io.raftify.member.peers.PeerParts;
 import io.raftify.member.peers.PeerProbe;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.CopyHeader;
+import io.raftify.member.wire.MemberReport;
 import io.raftify.member.wire.StandbyRequest;
 import io.raftify.node.PeerTables;
 import io.raftify.node.Referee;
@@ -182,8 +183,10 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     }
 
     @Override
-    public boolean isConnected(String peer) {
-        return context.transport().connected(peer);
+    public boolean takesPart(String peer) {
+        MemberReport report = peers.report(peer);
+        return context.transport().connected(peer)
+                && (report == null || report.getRole() != MemberReport.ReportedRole.FAILED);
     }
 
     @Override

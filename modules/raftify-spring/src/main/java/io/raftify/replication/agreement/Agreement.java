@@ -15,6 +15,7 @@ import io.raftify.replication.agreement.Summary.Loss;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -247,6 +248,8 @@ public final class Agreement {
         } else if (event instanceof Event.StoreFailed) {
             storing = false;
             snapshotDue |= mustStore;
+            // If the state has a value that cannot be stored, only a command can replace it.
+            mustStore &= !leads();
         } else if (event instanceof Event.Unfinished next) {
             unfinished = standing == CONFIRMED || claim() == Claim.ANSWERED ? next.command() : 0;
         } else if (event instanceof Event.Failed) {
@@ -361,7 +364,8 @@ public final class Agreement {
     /** Whether a member that has started and caught up may report that it is ready. An orchestrator then stops the next member, so the member that completes the quorum of a new build waits until that build can continue. */
     public boolean isReady() {
         List<Report> current = currentVoters();
-        if (mayTakeCommandsWith(build)) {
+        // After an unfinished command, nothing continues until the orchestrator has replaced every voter.
+        if (mayTakeCommandsWith(build) || claim() == Claim.UNFINISHED) {
             return true;
         }
         if (buildOfQuorum(current) != build) {
@@ -1234,32 +1238,24 @@ public final class Agreement {
         return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
     }
 
-    /**
-     * Whether a command has stopped the whole cluster, so that only another build can get past it. A voter that had finished the
-     * command with another result would have stopped at its replay record.
-     */
-    private boolean isStoppedByCommand(List<Report> current) {
-        return count(current, voter -> voter.standing() == UNCONFIRMED) == voters.size()
-                && count(current, voter -> voter.claim() != Claim.UNFINISHED) < quorum();
-    }
-
     /** A leader that is not confirmed looks for a voter that is. Only if there is none does a claim count. */
     private Wait leadUnconfirmed() {
         List<Report> current = currentVoters();
-        Report confirmed = find(current, this::decides);
-        if (confirmed == null) {
-            confirmed = find(current, voter -> voter.standing() == CONFIRMED);
-        }
+        // The best successor comes first.
+        current.sort(Comparator.comparing(Report::leaving).thenComparing(voter -> !decides(voter)));
+        Report confirmed = find(current, voter -> voter.standing() == CONFIRMED);
         if (confirmed != null) {
             return handOver(confirmed);
         }
         if (!knowsAllVoters(current)) {
             return Wait.REPORTS;
         }
+        // Any other voter may have finished that command, and may have lost its record since.
+        boolean noneFinished = count(current, voter -> voter.claim() == Claim.UNFINISHED) == voters.size();
         Predicate<Report> mayTakeOver = voter -> switch (voter.claim()) {
             case NONE -> false;
             case HELD, ANSWERED -> mayDecide(voter.build(), current);
-            case UNFINISHED -> isStoppedByCommand(current) && mayDecide(voter.build(), current);
+            case UNFINISHED -> noneFinished && mayDecide(voter.build(), current);
             case TRUSTED -> true;
         };
         if (mayTakeOver.test(report())) {

@@ -612,8 +612,9 @@ public final class Deployment implements Referee, AutoCloseable {
         if (mode() == Mode.FORWARDING || (shell.copier.isOverdue() && !toleratesStaleState)) {
             return true;
         }
-        boolean costly = !exposure.mayRead(false) || (standsBy() && !toleratesStaleState);
-        return costly && isOn() && state.isLarge() && shell.ask(Agreement::deciding) != build();
+        boolean costly = !exposure.mayRead(!toleratesStaleState) || (standsBy() && !toleratesStaleState);
+        boolean serves = isOn() || shell.ask(Agreement::standing) == Standing.UNCONFIRMED;
+        return costly && serves && state.isLarge() && shell.ask(Agreement::deciding) != build();
     }
 
     /** See {@link LocalState#query}. */

@@ -9,8 +9,11 @@ import io.raftify.replication.wire.DigestParts;
 import io.raftify.replication.wire.FieldPart;
 import io.raftify.replication.wire.Mismatch;
 import io.raftify.replication.wire.StoredSummary;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -22,6 +25,8 @@ final class OwnDigests {
 
     /** A snapshot or a copy reuses the digest of a mark for this long. Later it could miss a change outside a command. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int MAX_UNCONVERTED = 4;
 
     private record Taken(long mark, long lastCommand, StateDigest digest, long at) {}
 
@@ -120,6 +125,26 @@ final class OwnDigests {
         boolean exact = StateDigest.of(own.digest.parts()).differences(sealed).isEmpty();
         equalThrough = exact ? Math.max(equalThrough, seal.mark()) : equalThrough;
         return true;
+    }
+
+    /**
+     * The digests that other builds have for the current state. After all members were restarted with a build that converts the state,
+     * their snapshots are still those of the earlier build. These digests let a rollback continue with them.
+     */
+    Collection<DigestParts> unconverted(Summary summary) {
+        Map<Long, DigestParts> byBuild = new TreeMap<>();
+        if (summary.lastCommand() < summary.lastSeal().mark()
+                && summary.lastSeal().digest() instanceof StateDigest sealed) {
+            sealed.parts().getUnconvertedList().forEach(parts -> byBuild.put(parts.getBuild(), parts));
+            byBuild.put(
+                    sealed.parts().getBuild(),
+                    sealed.parts().toBuilder().clearUnconverted().build());
+        }
+        if (summary.loss() != null && summary.loss().before() instanceof StateDigest loaded) {
+            byBuild.put(loaded.parts().getBuild(), loaded.parts());
+        }
+        byBuild.remove(state.build());
+        return byBuild.values().stream().limit(MAX_UNCONVERTED).toList();
     }
 
     /** How this member's last digest differs from one that counts. */

@@ -54,9 +54,15 @@ final class Peers {
         heard.put(peer, new Heard(report, System.nanoTime()));
     }
 
-    /** The rules look for another way while a voter that could not take over counts as silent. */
+    /** The rules prefer another successor for a while. The state of that peer counts as before. */
     void couldNotLead(String peer) {
         failedAt.put(peer, System.nanoTime());
+    }
+
+    private StandingReport forRules(String peer, StandingReport report) {
+        Long failed = failedAt.get(peer);
+        boolean cannotLead = failed != null && System.nanoTime() - failed < SILENCE_NANOS;
+        return cannotLead ? report.toBuilder().setLeaving(true).build() : report;
     }
 
     /** What the rules do not know yet. Called between entries. */
@@ -72,7 +78,7 @@ final class Peers {
         for (String peer : members) {
             Heard last = heard.get(peer);
             boolean silent = isSilent(peer);
-            Object now = silent ? new Event.Silent(peer) : last == null ? null : last.report;
+            Object now = silent ? new Event.Silent(peer) : last == null ? null : forRules(peer, last.report);
             if (now != null && !now.equals(told.put(peer, now))) {
                 Report report = now instanceof StandingReport sent ? Messages.read(peer, sent) : null;
                 news.add(report == null ? new Event.Silent(peer) : new Event.Heard(report));
@@ -90,13 +96,10 @@ final class Peers {
     boolean isSilent(String peer) {
         long now = System.nanoTime();
         Heard last = heard.get(peer);
-        Long failed = failedAt.get(peer);
         if (last == null) {
             return now - startedAt > SILENCE_NANOS;
         }
-        return !member.isConnected(peer)
-                || now - last.at > SILENCE_NANOS
-                || (failed != null && now - failed < SILENCE_NANOS);
+        return !member.takesPart(peer) || now - last.at > SILENCE_NANOS;
     }
 
     /** By member, for those that have been heard. */

@@ -400,6 +400,10 @@ final class Shell {
                 log.info("Build {} decides the commands after entry {}", Progress.name(seal.build()), seal.mark());
             }
             note.setSeal(Messages.write(seal));
+            // Data that was dropped must not come back. Beside another build, the members store copies for the switch.
+            if (rules.standing() == Standing.CONFIRMED && !state.discards() && !company.otherBuild()) {
+                note.getSealBuilder().getDigestBuilder().addAllUnconverted(digests.unconverted(rules.summary()));
+            }
         } else if (content instanceof Entry.Mark mark) {
             // Another build may have fixed a command whose result has varied.
             Set<Integer> varying = markedBy == rules.deciding() ? hash.varying() : new TreeSet<>();
@@ -461,7 +465,7 @@ final class Shell {
         } else {
             takenOver =
                     "This member has continued with the state that it replayed, because no running voter could confirm"
-                            + " it. The commands had the same outcomes as before, but what only a query has seen since entry "
+                            + " it. The commands that it had answered had the same outcomes as before, but what only a query has seen since entry "
                             + warning.since() + " may have changed. Check that data, then restart this member.";
             log.warn("{}", takenOver);
         }

@@ -54,7 +54,7 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         if (!(digest instanceof StateDigest other)) {
             return false;
         }
-        if (toleranceWith(other) == Tolerance.ALL) {
+        if (toleranceWith(other) == Tolerance.ALL || isUnconvertedStateOf(other)) {
             return true;
         }
         Set<String> skipped = new HashSet<>();
@@ -65,6 +65,12 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         // A lenient comparison relies on the outcomes only where it could not see the state.
         boolean outcomesCount = !isOfOneBuildWith(other) && !(lenient && skipped.isEmpty());
         return !outcomesCount || otherOutcomes(other, lenient).isEmpty();
+    }
+
+    private boolean isUnconvertedStateOf(StateDigest sealed) {
+        return sealed.parts.getUnconvertedList().stream()
+                .map(StateDigest::of)
+                .anyMatch(original -> isOfOneBuildWith(original) && matches(original));
     }
 
     /** Whether one build has computed both states. */

@@ -280,8 +280,9 @@ public final class ReplayCheck {
                 + (suspects.isEmpty()
                         ? "the data in " + unchecked
                         : "the effect of the last calls of " + String.join(", ", suspects))
-                + ". If a command changed its behavior, end this process with kill -9 (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again."
-                + " Otherwise, restart this member to accept the result.";
+                + ". If a command changed its behavior, check that data. A member without peers can still go back: end this process with kill -9"
+                + " (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again."
+                + " To accept the result, restart this member.";
         log.warn("{}", warning);
         return warning;
     }

@@ -313,8 +313,7 @@ final class ImagePlan {
     }
 
     /** The field whose container the section may refer to; null if there is none. */
-    @Nullable
-    StateField start(int section) {
+    @Nullable StateField start(int section) {
         return of != null ? of.get(name(entries.get(section))) : field(section);
     }
 
@@ -328,20 +327,17 @@ final class ImagePlan {
     }
 
     /** The field that the section is for; null if there is none. */
-    @Nullable
-    StateField field(int section) {
+    @Nullable StateField field(int section) {
         return destinations.get(section).field;
     }
 
     /** The bean that wrote the section itself; null if there is none. */
-    @Nullable
-    BeanState stream(int section) {
+    @Nullable BeanState stream(int section) {
         return destinations.get(section).stream;
     }
 
     /** The part of the library that the section is for; null if there is none. */
-    @Nullable
-    LibraryState library(int section) {
+    @Nullable LibraryState library(int section) {
         return destinations.get(section).library;
     }
 }

@@ -701,16 +701,17 @@ class AgreementScriptTests {
         leader.step(new Event.Heard(mended("n1", true).report()));
         leader.step(new Event.Silent("n2"));
         assertThat(leader.waitsFor()).isEqualTo(Wait.DECIDING_BUILD);
+        assertThat(leader.isReady()).isTrue();
 
-        assertThat(leader.step(new Event.Heard(mended("n2", false).report())))
+        assertThat(leader.step(new Event.Heard(mended("n2", true).report())))
                 .contains(new Action.Append(new Entry.Mark(false)));
     }
 
     @Test
-    void mendedBuildDoesNotContinueIfAQuorumMayHaveFinishedTheCommand() {
+    void mendedBuildDoesNotContinueIfAVoterMayHaveFinishedTheCommand() {
         Agreement leader = mended("n0", true);
         leader.step(new Event.Elected(2));
-        leader.step(new Event.Heard(mended("n1", false).report()));
+        leader.step(new Event.Heard(mended("n1", true).report()));
         leader.step(new Event.Heard(mended("n2", false).report()));
 
         assertThat(leader.waitsFor()).isEqualTo(Wait.DECIDING_BUILD);
@@ -723,6 +724,22 @@ class AgreementScriptTests {
 
         rules.step(new Event.Applied(new Entry(4, 2, new Entry.Blank(), new Entry.Note(2, 2)), 2, false, false));
         assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
+    }
+
+    @Test
+    void leaderTakesCommandsAfterATakeoverAlthoughItsStateCannotBeStored() {
+        Agreement leader = mended("n0", false);
+        Digest digest = State.INITIAL.digest();
+        leader.step(new Event.Voters(List.of("n0")));
+        leader.step(new Event.Elected(2));
+        leader.step(new Event.Trusted(3));
+        leader.step(new Event.Applied(new Entry(4, 2, new Entry.Mark(false), null), 2, false, false));
+        leader.step(new Event.Captured(4, digest));
+        leader.step(new Event.Applied(new Entry(5, 2, new Entry.Seal(4, digest, Y.id()), null), 2, false, false));
+        assertThat(leader.waitsFor()).isEqualTo(Wait.SNAPSHOT);
+
+        leader.step(new Event.StoreFailed());
+        assertThat(leader.mayTakeCommands()).isTrue();
     }
 
     /** One of three voters, which has restarted with Y. It had answered X's first command, and Y has now run the second too. */
