@@ -85,6 +85,17 @@ class JpaAdviceTests {
     }
 
     @Test
+    void theAdviceForAnOwnedPartIsToFillItsFields(CapturedOutput output) throws IOException {
+        assertThat(start(REPOSITORIES + """
+                @#Entity static class Author { @#Id long id; @#OneToOne(mappedBy = "author") Profile profile; }
+                @#Entity static class Profile { @#Id long id; @#MapsId @#OneToOne Author author; }
+                @#Entity static class Book { @#Id long id; }
+                """, output, true))
+                .contains("If they are parts of this entity, fill the field", "Profile.author has @MapsId")
+                .doesNotContain("has a generated value");
+    }
+
+    @Test
     void aReferenceNeedsNoAnnotationAndAPartMayReferToItsOwnRoot(CapturedOutput output) throws IOException {
         assertThat(start(REPOSITORIES + UNMAPPED, output, true))
                 .contains("Book.editor refers to an entity", "also Chapter.guest")

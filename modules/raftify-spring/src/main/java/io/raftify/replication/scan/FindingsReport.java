@@ -35,7 +35,7 @@ final class FindingsReport {
     private static final int MAX_PLACES = 100;
     private static final String INDENT = System.lineSeparator() + "      ";
     private static final String SUPPRESSION =
-            "If a place is harmless, mark its method @Deterministic(\"why\"), and add the kind in brackets to keep the other checks, as in"
+            "If a place is harmless, mark its method @Deterministic(\"why\"); for a place in a library, mark your method that calls it. Add the kind in brackets to keep the other checks, as in"
                     + " @Deterministic(value = \"only a sum\", ignore = Kind.ORDER).";
 
     /** By kind, file and line. A shorter number is smaller, so that line 91 comes before line 101. */

@@ -48,7 +48,7 @@ final class JpaCheck {
     private enum Loss {
         INVERSE_SIDE(
                 ".* mappedBy.*",
-                "is the inverse side of a relation (mappedBy): nothing fills it, so it stays empty. Remove the field, and ask the other repository for the entities with this id."),
+                "is the inverse side of a relation (mappedBy): it stays empty unless your code fills it. If its objects have a repository, remove the field and ask that repository. If they are parts of this entity, fill the field and remove the attribute."),
         REFERENCE(
                 "",
                 "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up."),
@@ -56,8 +56,11 @@ final class JpaCheck {
                 "Version",
                 "has @Version, which is ignored, so a stale copy can overwrite a newer one. Compare and increment the version in save, and remove the annotation."),
         GENERATED(
-                "GeneratedValue.*|UuidGenerator.*|MapsId.*",
+                "GeneratedValue.*|UuidGenerator.*",
                 "has a generated value, but nothing generates it. Assign it in a command, from a replicated counter or CommandContext.uuid(), and remove the annotation."),
+        SHARED_ID(
+                "MapsId.*",
+                "has @MapsId, which is ignored, so the id of its class is never set. Copy that id in a command, and remove the annotation."),
         UNIQUE(
                 "NaturalId.*|.* unique.*",
                 "has a unique constraint, which is not enforced. Check it in the command that saves the entity, and remove the constraint."),
