@@ -172,4 +172,65 @@ class FindingsTests {
                 .contains("2 copy more than one bean")
                 .doesNotContain("WARN");
     }
+
+    private static final String DESK = """
+            static class Ticket { long id; String link = ""; void setLink(String text) { link = text; } }
+            static class Named { @Override public String toString() { return "named"; } }
+            static class Hashed { @Override public int hashCode() { return 1; } @Override public boolean equals(Object other) { return other instanceof Hashed; } }
+            public static class Desk {
+                @ReplicatedState String last = "";
+                @ReplicatedState final Map<Long, Ticket> tickets = new TreeMap<>();
+                @ReplicatedState final List<String> notes = new ArrayList<>();
+                final ThreadLocal<String> user = new ThreadLocal<>();
+                protected ThreadLocal<String> user() { return user; }
+                @ReplicatedCommand("note") public void note(Ticket ticket, byte[] bytes) { /* command */ }
+                @ReplicatedQuery public void look() { /* query */ }
+            }
+            """;
+
+    private String findingsOfDesk(String command, String query) throws IOException {
+        return findings(new CompiledApp(
+                        directory, DESK.replace("/* command */", command).replace("/* query */", query))
+                .context("Desk"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "last = \"/tickets/\" + ticket;",
+                "Ticket other = tickets.get(2L); ticket.setLink((\"/tickets/\" + other).trim());",
+                "notes.add(new StringBuilder().append(new Ticket()).append(1).toString());",
+                "last = ticket.toString();",
+                "last = String.valueOf(bytes);"
+            })
+    void storingTheDefaultTextOfAnObjectIsAFinding(String command) throws IOException {
+        assertThat(findingsOfDesk(command, "")).contains("has no toString()", "[IDENTITY]");
+    }
+
+    @Test
+    void aDefaultTextThatIsNotStoredOrDoesNotVaryIsNoFinding() throws IOException {
+        assertThat(findingsOfDesk("""
+                        last = "" + new Named() + new Hashed() + ticket.id + ticket.link + notes;
+                        System.out.println(new StringBuilder().append("got " + ticket));
+                        List<String> problems = new ArrayList<>();
+                        problems.add("bad " + ticket);
+                        if (ticket.id < 0) throw new IllegalArgumentException("bad " + ticket + problems);
+                        """, "")).isEmpty();
+    }
+
+    @Test
+    void aQueryThatChangesAnEntityAfterACastIsAFinding() throws IOException {
+        String cast = "Optional.ofNullable(%s).map(Ticket.class::cast).orElseThrow().setLink(null);";
+
+        assertThat(findingsOfDesk("", cast.formatted("tickets.get(1L)"))).contains("[LOCAL_CHANGE]");
+        assertThat(findingsOfDesk("", "Ticket.class.cast(tickets.get(1L)).setLink(null);"))
+                .contains("[LOCAL_CHANGE]");
+        assertThat(findingsOfDesk("", cast.formatted("new Ticket()"))).isEmpty();
+    }
+
+    @Test
+    void aThreadLocalBehindAGetterIsAFindingUnlessTheCommandSetsIt() throws IOException {
+        assertThat(findingsOfDesk("last = user().get();", "")).contains("the thread local Desk.user");
+        assertThat(findingsOfDesk("user().set(last); last = user.get();", "")).doesNotContain("the thread local");
+    }
 }

@@ -100,8 +100,8 @@ public final class ApplicationAnalysis {
             commands.sites().forEach(new WriteRule(commands, state, found)::checkInCommand);
             commands.sites().forEach(site -> addTask(commands, site));
             doubtfulCommands.addAll(commandsWith(commands, entries, found.sitesOf(Cause.values())));
-            erraticCommands.addAll(
-                    commandsWith(commands, entries, found.sitesOf(Cause.CLOCK, Cause.IDENTITY, Cause.ORDER)));
+            erraticCommands.addAll(commandsWith(
+                    commands, entries, found.sitesOf(Cause.CLOCK, Cause.IDENTITY, Cause.DEFAULT_TEXT, Cause.ORDER)));
             randomCommands.addAll(
                     commandsWith(commands, entries, found.sitesOf(Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID)));
             addNestedCalls(

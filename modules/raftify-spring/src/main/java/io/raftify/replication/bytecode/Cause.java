@@ -148,6 +148,11 @@ enum Cause {
             "Use a value of the object instead, such as its id or an enum constant's name.",
             "java/lang/System identityHashCode",
             "java/lang/(Object|Enum) hashCode"),
+    DEFAULT_TEXT(
+            Kind.IDENTITY,
+            "stores the text of an object that has no toString()",
+            "that text contains a number that is another one in every JVM.",
+            "Use a value of the object instead, such as its id."),
     ORDER(
             Kind.ORDER,
             "depends on the order of a hash table",

@@ -129,6 +129,12 @@ final class Code {
                                 && BeanClasses.isAnnotated(method.visibleParameterAnnotations[parameter], descriptor)));
     }
 
+    /** The receiver counts as the first argument. */
+    Type typeOfArgument(int argument) {
+        int parameter = isStatic() ? argument : argument - 1;
+        return parameter < 0 ? Type.getObjectType(owner.name) : Type.getArgumentTypes(method.desc)[parameter];
+    }
+
     String name() {
         return method.name;
     }

@@ -223,7 +223,7 @@ final class InputRule {
         return site instanceof Call call
                         && call.owner().endsWith("ThreadLocal")
                         && call.name().equals(method)
-                ? reach.sources(call.receiver()).flatMap(read -> Stream.ofNullable(reach.field(read)))
+                ? fieldsBehind(call.receiver())
                 : Stream.empty();
     }
 

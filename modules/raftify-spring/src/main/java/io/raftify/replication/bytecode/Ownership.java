@@ -38,6 +38,7 @@ final class Ownership {
                     + "(stream|filter\\w*|sorted\\w*|distinct|limit|skip|peek|(take|drop)\\w*|find(First|Any)|min|max|to\\w*(List|Set|Array)|copyOf|as(List|Sequence)|clone)\\(");
     private static final Pattern COLLECTS = Pattern.compile("java/util/stream/Collectors to\\w*(List|Set|Collection)");
     private static final Pattern WRAPS = Pattern.compile("java/util/\\S+ (of|ofNullable|singleton\\w*)\\(Ljava");
+    private static final Pattern CASTS = Pattern.compile("java/lang/Class cast");
     private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|flatMap)\\(");
     private static final Pattern ADDS = Pattern.compile(CONTAINER + "(<init>|add|put|offer|push)");
     private static final Pattern PASSES_NO_ELEMENT = Pattern.compile("\\S+ (reduce|collect|computeIfAbsent)\\(");
@@ -131,9 +132,13 @@ final class Ownership {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
             trace.add(first, within(ELEMENT, path), step.calls());
+        } else if (call.is(CASTS)) {
+            indirect = true;
+            trace.add(call.passed().get(0), path, step.calls());
         } else if (path.isEmpty()) {
             return;
         } else if (call.is(COPIES)
+                || (call.is(MAPS) && callsPassedTo(call).anyMatch(function -> function.is(CASTS)))
                 || callsPassedTo(call)
                         .anyMatch(collector ->
                                 collector.is(COLLECTS) && call.name().equals("collect"))) {

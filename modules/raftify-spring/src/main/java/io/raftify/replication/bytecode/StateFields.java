@@ -161,6 +161,11 @@ final class StateFields {
         return streamedClasses.contains(field.getDeclaringClass());
     }
 
+    /** Whether the field is replicated itself, or belongs to an object of the state. */
+    boolean isStored(Field field) {
+        return contains(field) || inState.contains(field.getDeclaringClass());
+    }
+
     /** Whether the state has objects of the class, and queries neither receive nor clone any. */
     boolean isOnlyInState(Class<?> type) {
         return inState.contains(type) && !inQueries.contains(type) && !Cloneable.class.isAssignableFrom(type);

@@ -35,9 +35,11 @@ final class WriteRule {
     private final StateFields state;
     private final Findings findings;
     private final OwnCode own;
+    private final DefaultTexts texts;
 
     WriteRule(Reach reach, StateFields state, Findings findings) {
         this.own = new OwnCode(reach, state);
+        this.texts = new DefaultTexts(reach, state);
         this.reach = reach;
         this.state = state;
         this.findings = findings;
@@ -45,6 +47,9 @@ final class WriteRule {
 
     void checkInCommand(Site site) {
         Write write = writeAt(site);
+        storedBy(site, write)
+                .forEach(value -> texts.in(value)
+                        .forEach((conversion, type) -> findings.add(reach, Cause.DEFAULT_TEXT, conversion, type)));
         if (write == null) {
             return;
         }
@@ -64,6 +69,17 @@ final class WriteRule {
         if (write.captured()) {
             findings.add(reach, Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
         }
+    }
+
+    /** The values that the instruction puts into the state, or into an object of a class that the state has. */
+    private List<SourceValue> storedBy(Site site, @Nullable Write write) {
+        if (site instanceof Call call) {
+            return write != null && write.roots().stream().anyMatch(this::isState) ? call.passed() : List.of();
+        }
+        Field field = reach.field(site);
+        return site.opcode() == Opcodes.PUTFIELD && field != null && state.isStored(field)
+                ? List.of(site.operand(0))
+                : List.of();
     }
 
     void checkInQuery(Site site, Reach commands) {
