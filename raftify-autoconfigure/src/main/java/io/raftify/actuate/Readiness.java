@@ -42,10 +42,13 @@ public record Readiness(boolean ready, String reason) {
                             + status.storage().full() + ". Free some space, or lower raftify.storage.min-free-space");
         }
         if (!status.caughtUp()) {
+            String deployment = status.appliedIndex() < highestCommit(status)
+                    ? ""
+                    : ". During a deployment, it also waits until its build can take over; 'raftify members' says for what";
             return new Readiness(
                     false,
                     "catching up with leader " + status.leaderId() + ": applied " + status.appliedIndex() + " of "
-                            + highestCommit(status) + " entries");
+                            + highestCommit(status) + " entries" + deployment);
         }
         String role = status.nodeId().equals(status.leaderId())
                 ? "leader"
