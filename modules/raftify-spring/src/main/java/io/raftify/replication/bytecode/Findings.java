@@ -40,7 +40,7 @@ final class Findings {
     /** Null if findings of that kind are suppressed there. */
     Finding.@Nullable Place placeOf(Reach reach, Site site, Deterministic.Kind kind) {
         Signature entry = reach.entryTo(site, kind);
-        if (entry == null) {
+        if (entry == null || KotlinDefaults.isNeverEvaluated(reach, site)) {
             return null;
         }
         Code method = site.code();

@@ -286,7 +286,7 @@ public final class KotlinInitializer {
                 || (next.getNext() instanceof MethodInsnNode check && check.name.equals("checkNotNullParameter"));
     }
 
-    private static @Nullable Object literal(AbstractInsnNode instruction) {
+    static @Nullable Object literal(AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
         if (instruction instanceof LdcInsnNode load) {
             return load.cst instanceof String || load.cst instanceof Number ? load.cst : null;
