@@ -123,6 +123,36 @@ class FindingsTests {
         assertThat(failure(checking(DeterminismCheck.FAIL, shop("", code)))).contains("is 'fail'");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "total = made.keySet().iterator().next();",
+                "total = index.first();",
+                "total = given.first();",
+                "item.tags = new HashSet<>(List.of(1L, 2L)); total = item.tags.iterator().next();",
+                "Runnable task = new Task(this); task.run();"
+            })
+    void aMistakeInAHelperOfTheBeanFailsWithFail(String code) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                static Map<Long, Long> table() { return new HashMap<>(); }
+                static class Item { Set<Long> tags; }
+                static class Index { final Set<Long> ids = new HashSet<>(); long first() { return ids.iterator().next(); } }
+                static class View { final Set<Long> ids; View(Set<Long> ids) { this.ids = ids; } long first() { return ids.iterator().next(); } }
+                static class Task implements Runnable { final Shop shop; Task(Shop shop) { this.shop = shop; } public void run() { shop.total = System.nanoTime(); } }
+                public static class Shop {
+                    @ReplicatedState long total;
+                    @ReplicatedState Item item = new Item();
+                    @ReplicatedState final Map<Long, Long> made = table();
+                    final Index index = new Index();
+                    final View given = new View(new HashSet<>());
+                    @ReplicatedCommand("buy") public void buy() { %s }
+                }
+                """.formatted(code));
+
+        assertThat(ReplicationTestSupport.failure(checking(DeterminismCheck.FAIL, app.context("Shop"))))
+                .containsPattern("depends on the order of a hash table|reads the clock");
+    }
+
     @Test
     void aBeanWithoutACommandIsNamedOnceAndItsFieldsCountAsReplicated() throws IOException {
         CompiledApp app = new CompiledApp(directory, """

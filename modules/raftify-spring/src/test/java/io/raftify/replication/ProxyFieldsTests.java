@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.ReflectionTestUtils;
 
-/** The fields of a proxy are null or zero, so the start refuses code that uses them. */
+/** The fields of a proxy are null or zero, so the start refuses code that uses them, unless it may never run. */
 @NullMarked
 @Tag("extended")
 class ProxyFieldsTests {
@@ -44,6 +47,7 @@ class ProxyFieldsTests {
             public static class Page {
                 final Prices prices;
                 Page(Prices prices) { this.prices = prices; /* constructor */ }
+                @org.springframework.context.event.EventListener void on(String event) { show(); }
                 long show() { /* page */ return prices.last(); }
             }
             """.replace("@Autowired", "@org.springframework.beans.factory.annotation.Autowired");
@@ -71,6 +75,29 @@ class ProxyFieldsTests {
         assertThat(ReplicationTestSupport.failure(
                         ReplicationTestSupport.checking(DeterminismCheck.OFF, app.context("Prices", "Shop", "Page"))))
                 .contains("Spring injects a proxy", "App.java:", "Prices.last", "@ReplicatedQuery");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prices.last", "prices.own()"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void anAccessThatMayNeverRunIsAWarningAtEveryLevel(String code, CapturedOutput output) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                public static class Prices {
+                    @ReplicatedState long last;
+                    @ReplicatedCommand("set") public void set(long price) { last = own() + price; }
+                    private long own() { return last; }
+                }
+                public static class Page {
+                    final Prices prices;
+                    Page(Prices prices) { this.prices = prices; }
+                    long unused() { return %s; }
+                }
+                """.formatted(code));
+
+        ReplicationTestSupport.checking(DeterminismCheck.STRICT, app.context("Prices", "Page"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output.getAll()).contains("Spring injects a proxy", "App.java:", "Prices.last", "@ReplicatedQuery");
     }
 
     @Test

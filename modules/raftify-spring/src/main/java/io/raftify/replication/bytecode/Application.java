@@ -21,6 +21,10 @@ public interface Application {
 
     List<Bean> replicatedBeans();
 
+    default List<Class<?>> replicatedTypes() {
+        return replicatedBeans().stream().<Class<?>>map(Bean::type).toList();
+    }
+
     /** The existing beans of a type, and the {@link Class} of each one that does not exist yet. */
     List<Object> beansOf(Class<?> type);
 

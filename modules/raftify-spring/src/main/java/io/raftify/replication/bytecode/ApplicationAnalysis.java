@@ -2,7 +2,6 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Derived;
 import io.raftify.annotation.Deterministic;
-import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.LdcInsnNode;
@@ -13,6 +12,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,7 +27,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -56,14 +55,16 @@ public final class ApplicationAnalysis {
     private final ClassFiles files;
     private final Class<?> ownForm;
     private final List<Finding> findings = new ArrayList<>();
-    private final Map<Class<?>, Set<String>> proxyFields = new LinkedHashMap<>();
+
     private final Map<String, String> tasks = new TreeMap<>();
-    private final Set<Method> doubtfulCommands = new HashSet<>();
-    private final Set<Method> erraticCommands = new HashSet<>();
-    private final Set<Method> randomCommands = new HashSet<>();
+
+    private final Map<Deterministic.Kind, Set<Method>> commandsByKind = new EnumMap<>(Deterministic.Kind.class);
     private final Set<String> unread = new LinkedHashSet<>();
     private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
     private final List<NestedCall> nestedCalls = new ArrayList<>();
+    private Map<Class<?>, Set<String>> proxyFields = Map.of();
+
+    private Map<Class<?>, Set<String>> doubtfulProxyFields = Map.of();
     private Map<String, String> settingValues = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
 
@@ -83,56 +84,47 @@ public final class ApplicationAnalysis {
     /** Follows the commands and queries through the whole application. */
     public void follow(Application application) {
         try {
-            ApplicationCode code = new ApplicationCode(application.replicatedBeans().stream()
-                    .<Class<?>>map(Application.Bean::type)
-                    .toList());
+            ApplicationCode code = new ApplicationCode(application.replicatedTypes());
             StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
             Collaborators collaborators = new Collaborators(files, application, code, state, unread::add);
-            Findings found = new Findings(state, findings);
+
             Map<Signature, Method> entries = entries(application, Application.Bean::commands);
             Reach commands = collaborators.reachOf(Stream.concat(
                             entries.keySet().stream(),
                             state.constructedClasses().flatMap(this::constructorsOf))
                     .toList());
-            Settings settings = new Settings(commands, application, code);
-            InputRule inputs = new InputRule(commands, application, code, state, settings, found);
+            Findings found = new Findings(commands, findings);
+            Settings settings = new Settings(commands);
+            InputRule inputs = new InputRule(commands, settings, found);
             commands.sites().forEach(inputs::check);
-            commands.sites().forEach(new WriteRule(commands, state, found)::checkInCommand);
-            commands.sites().forEach(site -> addTask(commands, site));
-            doubtfulCommands.addAll(commandsWith(commands, entries, found.sitesOf(Cause.values())));
-            erraticCommands.addAll(commandsWith(
-                    commands, entries, found.sitesOf(Cause.CLOCK, Cause.IDENTITY, Cause.DEFAULT_TEXT, Cause.ORDER)));
-            randomCommands.addAll(
-                    commandsWith(commands, entries, found.sitesOf(Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID)));
-            addNestedCalls(
-                    commands,
-                    application,
-                    found,
-                    commands.leadingTo(inputs.externalCalls()),
-                    new SharedUses(commands, code, state));
+            DefaultTexts texts = new DefaultTexts(commands);
+            commands.sites().forEach(site -> new WriteRule(commands, found).checkInCommand(site, texts));
+            commands.calls().filter(call -> call.is(NAMES_TASK)).forEach(call -> addTask(commands, call));
+            found.sites().forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
+            addNestedCalls(commands, found, commands.leadingTo(inputs.externalCalls()));
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),
-                            state.implicitMethods()
-                                    .map(method -> new Signature(
-                                            method.getDeclaringClass(),
-                                            method.getName(),
-                                            Type.getMethodDescriptor(method),
-                                            false)))
+                            state.implicitMethods().map(Signature::exactly))
                     .toList());
-            WriteRule writes = new WriteRule(queries, state, found);
+            Findings inQueries = new Findings(queries, findings);
+            WriteRule writes = new WriteRule(queries, inQueries);
             queries.sites().forEach(site -> writes.checkInQuery(site, commands));
-            Stream.of(commands, queries)
-                    .forEach(reach -> reach.sites().forEach(new ConstantRule(reach, state, found)::check));
-            checkDerivedFields(new DerivedRule(commands, state, found), state, commands, queries);
+            commands.sites().forEach(new ConstantRule(commands, found)::check);
+            queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
+            DerivedRule derived = new DerivedRule(commands, found);
+            commands.sites().forEach(site -> derived.check(commands, site, found));
+            queries.sites().forEach(site -> derived.check(queries, site, inQueries));
+            state.users()
+                    .forEach((value, bean) -> unfitDerivedFields
+                            .computeIfAbsent(bean, none -> new ArrayList<>())
+                            .addAll(derived.unfitFieldsOf(value)));
             // These two checks guess where to look, so what they cannot read is no gap.
             Collaborators beyond = new Collaborators(files, application, code, state, ignored -> {});
-            checkInitializers(beyond.reachOf(initializers(state, commands)), application, code, state);
-            ProxyFieldRule proxies = new ProxyFieldRule(files, application, code);
-            Stream.of(commands, queries, beyond.reachOf(proxies.suspects()))
-                    .forEach(reach -> checkProxyFields(proxies, reach, application));
+            checkInitializers(beyond.reachOf(initializers(state, commands)));
+            checkProxyFields(new ProxyFieldRule(files, application, code), commands, queries, beyond);
 
-            settingValues = new SettingValues(files, commands, application, code, state, settings).read();
+            settingValues = new SettingValues(commands, settings).read();
             if (unread.isEmpty() && !inputs.leavesTheCallGraph()) {
                 fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
             }
@@ -151,53 +143,32 @@ public final class ApplicationAnalysis {
     }
 
     /** Only the well-known mistakes count there. */
-    private void checkInitializers(Reach reach, Application application, ApplicationCode code, StateFields state) {
+    private void checkInitializers(Reach reach) {
         List<Finding> found = new ArrayList<>();
-        reach.sites()
-                .forEach(new InputRule(
-                        reach,
-                        application,
-                        code,
-                        state,
-                        new Settings(reach, application, code),
-                        new Findings(state, found))::check);
+        reach.sites().forEach(new InputRule(reach, new Settings(reach), new Findings(reach, found))::check);
         found.stream().filter(Finding::basic).forEach(findings::add);
     }
 
-    private void checkProxyFields(ProxyFieldRule rule, Reach reach, Application application) {
-        List<Class<?>> beans = application.replicatedBeans().stream()
-                .<Class<?>>map(Application.Bean::type)
-                .toList();
-        reach.sites().forEach(site -> {
-            Field field = rule.fieldAt(reach, site);
-            if (field != null) {
-                Class<?> bean = beans.stream()
-                        .filter(field.getDeclaringClass()::isAssignableFrom)
-                        .findFirst()
-                        .orElse(beans.get(0));
-                String use = site.opcode() == Opcodes.GETFIELD ? " reads " : " assigns ";
-                proxyFields
-                        .computeIfAbsent(bean, none -> new LinkedHashSet<>())
-                        .add(site.place() + ", " + site.code().describe(false) + use + WriteRule.nameOf(field));
+    /** Only a use in code that is known to run may fail the start. */
+    private void checkProxyFields(ProxyFieldRule rule, Reach commands, Reach queries, Collaborators beyond) {
+        doubtfulProxyFields = rule.usesIn(beyond.reachOf(rule.suspects()));
+        proxyFields = rule.usesIn(
+                commands, queries, beyond.reachOf(doubtfulProxyFields.isEmpty() ? List.of() : rule.calledBySpring()));
+    }
+
+    private void addTask(Reach commands, Call call) {
+        commands.sources(call.passed().get(0)).forEach(source -> {
+            if (source.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String task) {
+                tasks.putIfAbsent(task, call.place());
             }
         });
     }
 
-    private void addTask(Reach commands, Site site) {
-        if (site instanceof Call call && call.is(NAMES_TASK)) {
-            commands.sources(call.passed().get(0)).forEach(source -> {
-                if (source.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String task) {
-                    tasks.putIfAbsent(task, call.place());
-                }
-            });
-        }
-    }
-
     /** The commands that run one of the instructions. */
-    private static List<Method> commandsWith(Reach commands, Map<Signature, Method> entries, List<Site> sites) {
+    private static Set<Method> commandsThatRun(List<Site> sites, Reach commands, Map<Signature, Method> entries) {
         return commands.leadingTo(sites).stream()
                 .flatMap(node -> Stream.ofNullable(entries.get(node)))
-                .toList();
+                .collect(Collectors.toSet());
     }
 
     /** An object that implements a library's type is left out, because the library may call methods that the graph lacks. */
@@ -207,28 +178,14 @@ public final class ApplicationAnalysis {
         for (Object held : objects.all()) {
             boolean isCallback = application.replicatedBeans().stream()
                             .noneMatch(bean -> bean.type().isInstance(held))
-                    && BeanClasses.withSupertypes(held.getClass())
+                    && Classes.withSupertypes(held.getClass())
                             .anyMatch(type -> !code.contains(type) && type != Object.class && type != Record.class);
             ReflectionUtils.doWithFields(held.getClass(), isCallback ? used::add : unused::add);
         }
         unused.removeAll(used);
         // A constructor may have passed the bean on to something that commands use.
-        unused.removeIf(field -> objects.graph().callsApplicationThrough(ResolvableType.forField(field)));
+        unused.removeIf(field -> objects.graph().callsApplicationThrough(field));
         return unused;
-    }
-
-    private void checkDerivedFields(DerivedRule rule, StateFields state, Reach commands, Reach queries) {
-        Stream.of(commands, queries).forEach(reach -> reach.sites().forEach(site -> rule.check(reach, site)));
-        state.users().forEach((value, bean) -> {
-            for (Field field : value.getDeclaredFields()) {
-                String problem = rule.problemWith(field);
-                if (problem != null) {
-                    unfitDerivedFields
-                            .computeIfAbsent(bean, none -> new ArrayList<>())
-                            .add(WriteRule.nameOf(field) + " " + problem);
-                }
-            }
-        });
     }
 
     /** Describes the fields of a bean and of its values that are marked {@link Derived}, but cannot be. */
@@ -259,25 +216,20 @@ public final class ApplicationAnalysis {
         if (value == null) {
             return Stream.empty();
         }
-        String descriptor = Stream.ofNullable(value.recordComponents)
+        String canonical = Stream.ofNullable(value.recordComponents)
                 .flatMap(List::stream)
                 .map(each -> each.descriptor)
                 .collect(Collectors.joining("", "(", ")V"));
-        return value.methods.stream()
-                .filter(method -> method.name.equals("<init>")
-                        && (KotlinCode.isKotlin(value)
-                                ? KotlinCode.isPrimaryConstructor(value, method)
-                                : method.desc.equals(descriptor)))
-                .map(method -> new Signature(type, method.name, method.desc, false));
+        boolean kotlin = KotlinCode.isKotlin(value);
+        return Instructions.methods(value, "<init>")
+                .filter(each -> kotlin ? KotlinCode.isPrimaryConstructor(value, each) : each.desc.equals(canonical))
+                .map(each -> new Signature(type, each.name, each.desc, false));
     }
 
-    private void addNestedCalls(
-            Reach commands, Application application, Findings found, Set<Node> external, SharedUses uses) {
-        SingletonSupplier<Set<Node>> sharing = SingletonSupplier.of(uses::users);
-        for (Call call : commands.sites()
-                .filter(Call.class::isInstance)
-                .map(Call.class::cast)
-                .toList()) {
+    private void addNestedCalls(Reach commands, Findings found, Set<Node> external) {
+        Application application = commands.application();
+        SingletonSupplier<Set<Node>> sharing = SingletonSupplier.of(new SharedUses(commands)::users);
+        for (Call call : commands.calls().toList()) {
             Signature named = commands.signature(call);
             if (named == null
                     || !call.isVirtual()
@@ -286,21 +238,13 @@ public final class ApplicationAnalysis {
                 continue;
             }
             for (Body body : commands.bodies(call)) {
-                for (Method method : body.owner().getDeclaredMethods()) {
-                    if (method.getName().equals(call.name())
-                            && Type.getMethodDescriptor(method).equals(call.descriptor())) {
-                        boolean shared = application.mayHaveLimit(named.owner())
-                                && (sharing.obtain().contains(body)
-                                        || !Stream.of(method.getParameterTypes())
-                                                .allMatch(SharedUses::isThreadSafe));
-                        nestedCalls.add(new NestedCall(
-                                named.owner(),
-                                method,
-                                external.contains(body),
-                                shared,
-                                found.placeOf(commands, call, Deterministic.Kind.ADVICE)));
-                    }
-                }
+                Classes.declared(body.owner(), call.name() + call.descriptor()).forEach(method -> {
+                    boolean shared = application.mayHaveLimit(named.owner())
+                            && (sharing.obtain().contains(body)
+                                    || !Stream.of(method.getParameterTypes()).allMatch(SharedUses::isThreadSafe));
+                    Finding.Place place = found.placeOf(call, Deterministic.Kind.ADVICE);
+                    nestedCalls.add(new NestedCall(named.owner(), method, external.contains(body), shared, place));
+                });
             }
         }
     }
@@ -309,9 +253,14 @@ public final class ApplicationAnalysis {
         return findings;
     }
 
-    /** Describes the uses of fields through a proxy, by the replicated bean that has the field, or else the first one. */
+    /** Describes the uses of fields through a proxy in code that is known to run, by the replicated bean that has the field, or else the first one. */
     public Map<Class<?>, Set<String>> proxyFields() {
         return proxyFields;
+    }
+
+    /** As {@link #proxyFields()}, also in methods that may never run. */
+    public Map<Class<?>, Set<String>> doubtfulProxyFields() {
+        return doubtfulProxyFields;
     }
 
     /** The constant names that commands pass to {@code schedule} or {@code cancel}, each with one such place. */
@@ -319,19 +268,11 @@ public final class ApplicationAnalysis {
         return tasks;
     }
 
-    /** The commands that run code with a finding. */
-    public Set<Method> doubtfulCommands() {
-        return Set.copyOf(doubtfulCommands);
-    }
-
-    /** Those of them that draw random values. */
-    public Set<Method> randomCommands() {
-        return Set.copyOf(randomCommands);
-    }
-
-    /** Those of them that use a clock, an identity or the order of a hash table, which is often harmless. */
-    public Set<Method> erraticCommands() {
-        return Set.copyOf(erraticCommands);
+    /** The commands that run code with a finding of one of these kinds. */
+    public Set<Method> commandsWith(Deterministic.Kind... kinds) {
+        return Stream.of(kinds)
+                .flatMap(kind -> commandsByKind.getOrDefault(kind, Set.of()).stream())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** This member's values of the settings that commands read, by name. They may be secrets. */

@@ -1,13 +1,16 @@
 package io.raftify.replication.bytecode;
 
+import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
 
 /**
  * Decides which classes are the application's: all but those of the JDK, raftify and well-known libraries. Neither the package nor
@@ -28,21 +31,22 @@ public final class ApplicationCode {
                     + "|jooq|json|junit|mapstruct|mockito|modelmapper|mybatis|reactivestreams|redisson|slf4j|threeten|yaml))\\.([^.]+\\.)?");
 
     private final FrameworkClasses framework;
-    private final Set<String> namespaces = new HashSet<>();
-    private final Set<String> roots = new HashSet<>();
+    private final FrameworkClasses libraries;
+    private final Set<List<String>> roots = new HashSet<>();
     private final Set<String> sources = new HashSet<>();
     private final Map<Class<?>, Boolean> known = new ConcurrentHashMap<>();
 
     /** Takes the classes of the replicated beans. */
     public ApplicationCode(Collection<Class<?>> beans) {
         framework = FrameworkClasses.forBeans(beans);
+        libraries = new FrameworkClasses(LIBRARY, beans.stream());
         for (Class<?> bean : beans) {
-            namespaces.add(libraryOf(bean.getName()));
-            BeanClasses.withSupertypes(bean)
+
+            Classes.withSupertypes(bean)
                     .filter(level -> level == bean || !level.getName().startsWith(RAFTIFY))
                     .forEach(level -> {
-                        roots.add(rootOf(level));
-                        sources.add(sourceOf(level));
+                        roots.add(ClassCode.vendorOf(level.getName()));
+                        sources.add(Classes.locationOf(level));
                     });
         }
     }
@@ -55,30 +59,24 @@ public final class ApplicationCode {
                         && !LibraryCode.contains(type)
                         && !isLibrary(type.getName())
                         && (!type.getName().startsWith(RAFTIFY)
-                                || (roots.contains(rootOf(type)) && sources.contains(sourceOf(type)))));
+                                || (roots.contains(ClassCode.vendorOf(type.getName()))
+                                        && sources.contains(Classes.locationOf(type)))));
     }
 
     /** Whether the class is also in a bean's jar, or below the same two package names. */
     public boolean isNearABean(Class<?> type) {
-        return contains(type) && (roots.contains(rootOf(type)) || sources.contains(sourceOf(type)));
+        return contains(type)
+                && (roots.contains(ClassCode.vendorOf(type.getName())) || sources.contains(Classes.locationOf(type)));
+    }
+
+    /** The declared type of the field, and its type arguments. */
+    public static Stream<Class<?>> classesIn(Field field) {
+        ResolvableType type = ResolvableType.forField(field);
+        return Stream.concat(Stream.of(type), Stream.of(type.getGenerics())).map(ResolvableType::toClass);
     }
 
     /** Judges by the binary or internal name alone, without loading the class. */
     boolean isLibrary(String name) {
-        String library = libraryOf(name.replace('/', '.'));
-        return framework.contains(name) || (!library.isEmpty() && !namespaces.contains(library));
-    }
-
-    private static String libraryOf(String name) {
-        Matcher matcher = LIBRARY.matcher(name);
-        return matcher.lookingAt() ? matcher.group() : "";
-    }
-
-    private static String rootOf(Class<?> type) {
-        return type.getPackageName().replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
-    }
-
-    private static String sourceOf(Class<?> type) {
-        return String.valueOf(type.getProtectionDomain().getCodeSource());
+        return framework.contains(name) || libraries.contains(name);
     }
 }

@@ -7,9 +7,6 @@ import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.TypeInsnNode;
-import io.raftify.asm.tree.VarInsnNode;
-import io.raftify.asm.tree.analysis.SourceValue;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -21,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -53,7 +49,8 @@ public final class ArgumentOrder {
     private static final Set<String> SEARCHES_IN_ARGUMENT = Set.of("containsAll", "removeAll", "retainAll");
     private static final Set<String> ADDITIONS = Set.of("addAll", "putAll");
     private static final Set<String> HASHED = Set.of("java/util/HashSet", "java/util/HashMap");
-    private static final Set<String> UNORDERED_COPIES = Set.of("java/util/Set.copyOf", "java/util/Map.copyOf");
+    private static final Pattern IGNORES_ORDER =
+            Pattern.compile("java/util/(Set|Map) copyOf\\(|kotlin/jvm/internal/Intrinsics checkNotNull");
 
     private static final Set<String> ITERATIONS =
             Set.of("iterator", "stream", "forEach", "toArray", "toString", "containsAll", "containsValue");
@@ -86,52 +83,34 @@ public final class ArgumentOrder {
 
     private static @Nullable Uses usesOf(ArgumentOrder order, Method method, int parameter) {
         try {
-            return order.ignoresOrder(method, parameter + 1)
+            return order.methodIgnoresOrder(method, parameter + 1)
                     ? new Uses(order.searched, Set.copyOf(order.addedTo))
                     : null;
-        } catch (IOException | RuntimeException | LinkageError unreadable) {
+        } catch (RuntimeException | LinkageError unreadable) {
             LoggerFactory.getLogger(ArgumentOrder.class).debug("{} counts as using the order", method, unreadable);
             return null;
         }
     }
 
     /** The operand is the argument's position in a call, where a receiver comes first. */
-    private boolean ignoresOrder(Method method, int operand) throws IOException {
+    private boolean methodIgnoresOrder(Method method, int operand) {
         if (!visited.add(List.of(method, operand))) {
             return true;
         }
         ClassNode owner = ClassFiles.withoutLines(method.getDeclaringClass());
-        MethodNode code = owner.methods.stream()
-                .filter(each ->
-                        each.name.equals(method.getName()) && each.desc.equals(Type.getMethodDescriptor(method)))
+        MethodNode code = Instructions.methods(owner, Classes.signature(method))
                 .findFirst()
                 .orElseThrow();
-        if (code.instructions.size() == 0) {
-            return false;
-        }
-        return allUsesIgnoreOrder(
-                new Code(owner, code, sites),
-                source -> source instanceof VarInsnNode argument && argument.var == operand);
+        return code.instructions.size() > 0
+                && new Code(owner, code, sites).acceptsAllUses(Code.argument(operand), this::ignoresOrder);
     }
 
-    private boolean allUsesIgnoreOrder(Code method, Predicate<AbstractInsnNode> isValue) throws IOException {
-        for (Site use : method.sites()) {
-            List<SourceValue> operands = use instanceof Call call ? call.arguments() : use.operands();
-            for (int i = 0; i < operands.size(); i++) {
-                if (operands.get(i).insns.stream().anyMatch(isValue) && !ignoresOrder(use, i)) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private boolean ignoresOrder(Site use, int operand) throws IOException {
+    private boolean ignoresOrder(Site use, int operand) {
         if (!(use instanceof Call call)) {
             return Set.of(Opcodes.IFNULL, Opcodes.IFNONNULL, Opcodes.CHECKCAST).contains(use.opcode());
         }
         if (!call.isLater() && call.is(SAME_ORDER)) {
-            return allUsesIgnoreOrder(call.code(), call.instruction()::equals);
+            return call.code().acceptsAllUses(call.instruction()::equals, this::ignoresOrder);
         }
         if (readable != null && reads(call, operand, readable)) {
             return true;
@@ -139,15 +118,12 @@ public final class ArgumentOrder {
         if (call.isLater()) {
             return false;
         }
-        if (call.owner().equals("kotlin/jvm/internal/Intrinsics")) {
-            return call.name().startsWith("checkNotNull");
-        }
-        if (call.isStatic() && UNORDERED_COPIES.contains(call.owner() + "." + call.name())) {
+        if (call.is(IGNORES_ORDER)) {
             return true;
         }
         if (call.isStatic() || call.code().isThis(call.receiver())) {
             Method own = ownMethod(call);
-            return own != null && ignoresOrder(own, operand);
+            return own != null && methodIgnoresOrder(own, operand);
         }
         if (!call.owner().startsWith("java/util/") && !call.owner().equals("io/raftify/replication/StoredMap")) {
             return false;
@@ -168,11 +144,11 @@ public final class ArgumentOrder {
                 && call.receiver().insns.stream().allMatch(this::isKnownTarget);
     }
 
-    private boolean reads(Call call, int operand, Class<?> parameter) throws IOException {
+    private boolean reads(Call call, int operand, Class<?> parameter) {
         if (call.isLater()) {
             Method own = ownMethod(call);
             return own != null
-                    ? ignoresOrder(own, operand)
+                    ? methodIgnoresOrder(own, operand)
                     : call.name().startsWith("makeConcat")
                             || (call.owner().startsWith("java/util/") && SEARCHES.contains(call.name()));
         }
@@ -183,7 +159,7 @@ public final class ArgumentOrder {
             for (RecordComponent component : parameter.getRecordComponents()) {
                 if (component.getName().equals(call.name()) && call.passed().isEmpty()) {
                     return Stream.of(Set.class, Map.class, Queue.class).noneMatch(component.getType()::isAssignableFrom)
-                            || allUsesIgnoreOrder(call.code(), call.instruction()::equals);
+                            || call.code().acceptsAllUses(call.instruction()::equals, this::ignoresOrder);
                 }
             }
         }
@@ -200,8 +176,10 @@ public final class ArgumentOrder {
                 || !site.code().isThis(site.operand(0))) {
             return false;
         }
-        Class<?> owner = ownClass(read.owner);
-        Field field = owner == null ? null : ReflectionUtils.findField(owner, read.name);
+        Field field = from(read.owner)
+                .flatMap(owner -> Stream.ofNullable(ReflectionUtils.findField(owner, read.name)))
+                .findFirst()
+                .orElse(null);
         if (field != null) {
             addedTo.add(field);
         }
@@ -209,29 +187,22 @@ public final class ArgumentOrder {
     }
 
     private @Nullable Method ownMethod(Call call) {
-        Class<?> owner = ownClass(call.owner());
-        Method named = owner == null ? null : find(owner, call);
+        Method named = find(call.owner(), call);
         boolean overridable = named != null && call.isVirtual() && !Modifier.isPrivate(named.getModifiers());
-        return overridable ? find(beanClass, call) : named;
+        return overridable ? find(Type.getInternalName(beanClass), call) : named;
     }
 
-    private @Nullable Class<?> ownClass(String internalName) {
-        return hierarchy(beanClass)
-                .filter(type -> Type.getInternalName(type).equals(internalName))
+    private @Nullable Method find(String owner, Call call) {
+        return from(owner)
+                .flatMap(type -> Classes.declared(type, call.name() + call.descriptor()))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static @Nullable Method find(Class<?> from, Call call) {
-        return hierarchy(from)
-                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(method -> method.getName().equals(call.name())
-                        && Type.getMethodDescriptor(method).equals(call.descriptor()))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static Stream<Class<?>> hierarchy(Class<?> from) {
-        return Stream.iterate(from, type -> type != Object.class, Class::getSuperclass);
+    /** The class with this internal name and its superclasses, if the bean extends it. */
+    private Stream<Class<?>> from(String owner) {
+        return Classes.withSupertypes(beanClass)
+                .filter(type -> !type.isInterface())
+                .dropWhile(type -> !Type.getInternalName(type).equals(owner));
     }
 }

@@ -35,11 +35,11 @@ final class BeanClasses {
     private final Map<String, Class<?>> own = new LinkedHashMap<>();
     private final Set<String> packages;
     private final Set<String> admitted = new HashSet<>();
-    private final Map<String, Method> methods = new HashMap<>();
+
     private final Map<String, Mark> marks = new HashMap<>();
 
     private final Set<String> withoutFile = new LinkedHashSet<>();
-    private final Map<String, Set<String>> supertypes = new HashMap<>();
+    private final Map<String, Class<?>> supertypes = new HashMap<>();
 
     BeanClasses(ClassFiles files, Class<?> bean, Class<?> ownForm) {
         this.bean = bean;
@@ -47,14 +47,14 @@ final class BeanClasses {
         this.application = new ApplicationCode(List.of(bean));
         FrameworkClasses framework = FrameworkClasses.forBean(bean);
         this.ownForm = ownForm.isAssignableFrom(bean) ? ownForm : null;
-        withSupertypes(bean).filter(each -> each != ownForm).forEach(each -> {
+        Classes.withSupertypes(bean).forEach(each -> {
             String name = Type.getInternalName(each);
-            if (!framework.contains(name)) {
+            supertypes.put(name, each);
+            if (each != ownForm && !framework.contains(name)) {
                 own.put(name, each);
                 for (Method method : each.getDeclaredMethods()) {
-                    methods.put(name + " " + signature(method), method);
                     if (!method.getName().endsWith(KotlinCode.SUSPEND_BODY)) {
-                        Mark.of(method).ifPresent(mark -> marks.putIfAbsent(signature(method), mark));
+                        Mark.of(method).ifPresent(mark -> marks.putIfAbsent(Classes.signature(method), mark));
                     }
                 }
             }
@@ -64,7 +64,8 @@ final class BeanClasses {
 
     /** Looks into a class of another package too, unless it belongs to a library. */
     void admit(String name) {
-        withSupertypes(load(name))
+        Classes.loadIfPresent(bean, name)
+                .flatMap(Classes::withSupertypes)
                 .filter(application::contains)
                 .map(Type::getInternalName)
                 .forEach(admitted::add);
@@ -78,21 +79,6 @@ final class BeanClasses {
         return name.substring(0, name.lastIndexOf('/') + 1);
     }
 
-    /** Those that override each other have the same. */
-    private static String signature(Method method) {
-        return method.getName() + Type.getMethodDescriptor(method);
-    }
-
-    /** The class and everything above it but {@code Object}: first what it extends, then the interfaces. */
-    static Stream<Class<?>> withSupertypes(@Nullable Class<?> type) {
-        return type == null || type == Object.class
-                ? Stream.empty()
-                : Stream.concat(
-                                Stream.concat(Stream.of(type), withSupertypes(type.getSuperclass())),
-                                Stream.of(type.getInterfaces()).flatMap(BeanClasses::withSupertypes))
-                        .distinct();
-    }
-
     // Class files.
 
     /** Null if the class is not one to be looked into, or has no file, as one that was made at run time. */
@@ -102,7 +88,7 @@ final class BeanClasses {
 
     private @Nullable ClassNode read(String name) {
         ClassNode node = files.find(name, bean);
-        if (node == null && load(name) != null) {
+        if (node == null && Classes.loadIfPresent(bean, name).findAny().isPresent()) {
             withoutFile.add(name.replace('/', '.'));
         }
         return node;
@@ -134,8 +120,7 @@ final class BeanClasses {
     }
 
     static boolean isState(FieldNode field) {
-        return field.visibleAnnotations != null
-                && field.visibleAnnotations.stream().anyMatch(each -> each.desc.equals(STATE));
+        return isAnnotated(field.visibleAnnotations, STATE);
     }
 
     /** @param descriptor a regular expression */
@@ -162,19 +147,9 @@ final class BeanClasses {
         return code.describe(isOwn(code));
     }
 
-    /** Everything that a class or interface is, but {@code Object}; nothing if it cannot be had. It is not initialised. */
-    Set<String> supertypes(String name) {
-        return supertypes.computeIfAbsent(
-                name,
-                each -> withSupertypes(load(each)).map(Type::getInternalName).collect(Collectors.toSet()));
-    }
-
-    private @Nullable Class<?> load(String name) {
-        try {
-            return Class.forName(name.replace('/', '.'), false, bean.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError absent) {
-            return null;
-        }
+    /** The bean's class or its supertype with this internal name; null for any other, and for {@code Object}. */
+    @Nullable Class<?> supertype(String name) {
+        return supertypes.get(name);
     }
 
     /** What a method of the bean is declared to be; null if it is neither command nor query. */
@@ -184,21 +159,24 @@ final class BeanClasses {
 
     /** Whether the bean can be had as a value of that type, and commands or queries called by it. */
     boolean hasMarks(String type) {
-        return supertypes(Type.getInternalName(bean)).contains(type)
-                && withSupertypes(load(type))
-                        .flatMap(each -> Stream.of(each.getDeclaredMethods()))
-                        .anyMatch(each -> marks.containsKey(signature(each)));
+        return Stream.ofNullable(supertype(type))
+                .flatMap(Classes::withSupertypes)
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .anyMatch(each -> marks.containsKey(Classes.signature(each)));
     }
 
     /** The method as Java knows it; null for constructors. */
     @Nullable Method method(Code code) {
-        return methods.get(code.owner().name + " " + code.signature());
+        Class<?> owner = own.get(code.owner().name);
+        return owner == null
+                ? null
+                : Classes.declared(owner, code.signature()).findAny().orElse(null);
     }
 
     /** Whether the method is one by which it does. */
     boolean isOfOwnForm(Code code) {
         return ownForm != null
                 && Stream.of(ownForm.getMethods())
-                        .anyMatch(each -> signature(each).equals(code.signature()));
+                        .anyMatch(each -> Classes.signature(each).equals(code.signature()));
     }
 }

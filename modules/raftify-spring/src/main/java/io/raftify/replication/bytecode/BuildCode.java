@@ -2,8 +2,6 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.asm.ClassReader;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -28,11 +26,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.ObjectFactory;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -44,7 +38,7 @@ public final class BuildCode {
     private static final Logger log = LoggerFactory.getLogger(BuildCode.class);
 
     private static final int CONSTANT_UTF8 = 1;
-    private static final int CONSTANT_CLASS = 7;
+
     private static final int MAX_OBJECTS = 100_000;
     private static final String PUBLISHER = "org/springframework/context/ApplicationEventPublisher";
     private static final Pattern JAR = Pattern.compile("[^/!]+-\\d[^/!]*\\.jar");
@@ -125,7 +119,7 @@ public final class BuildCode {
                 if (named.contains(PUBLISHER) && seen.add(PUBLISHER)) {
                     context.eventListeners(application).forEach(pending::add);
                 }
-            } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError unreadable) {
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError unreadable) {
                 log.debug("The build's identity omits some code of {}", next.getClass(), unreadable);
             }
         }
@@ -144,7 +138,7 @@ public final class BuildCode {
         return scoped || named.stream().anyMatch(THREAD_STATE.asPredicate());
     }
 
-    private void visit(Object object, Deque<Object> pending) throws IOException, IllegalAccessException {
+    private void visit(Object object, Deque<Object> pending) throws IllegalAccessException {
         if (object instanceof Class<?> notYetCreated) {
             read(ClassUtils.getUserClass(notYetCreated));
             return;
@@ -169,34 +163,24 @@ public final class BuildCode {
                         && !field.isAnnotationPresent(ReplicatedState.class)
                         && context.follows(field);
                 Object value = injectable && field.trySetAccessible() ? field.get(object) : null;
-                if (value != null) {
-                    addDeferred(field, value, pending);
+                if (value == null) {
+                    continue;
                 }
+                Collaborators.deferredType(field, value)
+                        .filter(this::read)
+                        .ifPresent(wanted -> context.beansOf(wanted).forEach(pending::add));
                 // A container counts only for the beans in it.
-                if (value != null
-                        && (isBean.test(value)
-                                || (isBean.test(object)
-                                        && !(value instanceof Class<?>)
-                                        && (Modifier.isFinal(field.getModifiers())
-                                                || value.getClass().getClassLoader() == null)))) {
+                boolean isPart = Modifier.isFinal(field.getModifiers())
+                        || value.getClass().getClassLoader() == null;
+                if (isBean.test(value) || (isPart && isBean.test(object) && !(value instanceof Class<?>))) {
                     pending.add(value);
                 }
             }
         }
     }
 
-    private void addDeferred(Field field, Object value, Deque<Object> pending) throws IOException {
-        if (value instanceof ObjectFactory<?>
-                || (value instanceof Advised && AopProxyUtils.getSingletonTarget(value) == null)) {
-            ResolvableType declared = ResolvableType.forField(field);
-            Class<?> wanted = (value instanceof ObjectFactory<?> ? declared.getGeneric(0) : declared).toClass();
-            if (read(wanted)) {
-                context.beansOf(wanted).forEach(pending::add);
-            }
-        }
-    }
-
-    private static Stream<?> elementsOf(Object container) {
+    /** Empty for an object that is no container. */
+    static Stream<?> elementsOf(Object container) {
         if (container instanceof Map<?, ?> map) {
             return map.values().stream();
         }
@@ -210,7 +194,7 @@ public final class BuildCode {
     }
 
     /** Adds the class and all that it names. Returns whether it is the application's. */
-    private boolean read(Class<?> first) throws IOException {
+    private boolean read(Class<?> first) {
         String firstName = first.getName().replace('.', '/');
         Deque<String> pending = new ArrayDeque<>(List.of(firstName));
         while (!pending.isEmpty()) {
@@ -224,13 +208,10 @@ public final class BuildCode {
                         .reduce((outer, inner) -> inner)
                         .ifPresent(jar -> libraries.add(jar.group()));
             } else if (isApplication(first, name)) {
-                try (InputStream in = first.getResourceAsStream("/" + name + ".class")) {
-                    if (in != null) {
-                        byte[] file = in.readAllBytes();
-                        checksums += checksum(file);
-                        addNames(file, pending);
-                    }
-                }
+                ClassFiles.bytes(name, first).ifPresent(file -> {
+                    checksums += checksum(file);
+                    addNames(file, pending);
+                });
             }
         }
         return isApplication(first, firstName);
@@ -248,18 +229,12 @@ public final class BuildCode {
 
     private static void addNames(byte[] bytes, Deque<String> names) {
         ClassReader file = new ClassReader(bytes);
-        char[] buffer = new char[file.getMaxStringLength()];
-        for (int item = 1; item < file.getItemCount(); item++) {
-            int offset = file.getItem(item);
-            int tag = offset == 0 ? 0 : file.readByte(offset - 1);
-            if (tag == CONSTANT_CLASS) {
-                names.add(file.readUTF8(offset, buffer));
-            } else if (tag == CONSTANT_UTF8) {
-                String text = new String(
-                        bytes, offset + Character.BYTES, file.readUnsignedShort(offset), StandardCharsets.UTF_8);
-                IN_SIGNATURE.matcher(text).results().forEach(name -> names.add(name.group(1)));
-            }
-        }
+        ClassFiles.classesNamedIn(file).forEach(names::add);
+        ClassFiles.constants(file, CONSTANT_UTF8)
+                .mapToObj(at ->
+                        new String(bytes, at + Character.BYTES, file.readUnsignedShort(at), StandardCharsets.UTF_8))
+                .flatMap(text -> IN_SIGNATURE.matcher(text).results())
+                .forEach(name -> names.add(name.group(1)));
     }
 
     private static long checksum(byte[] bytes) {

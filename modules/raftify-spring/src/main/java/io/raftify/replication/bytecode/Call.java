@@ -10,7 +10,10 @@ import io.raftify.asm.tree.analysis.Frame;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A call, or a lambda or method reference, which is a call to come.
@@ -33,12 +36,7 @@ record Call(
 
     static Site of(Code code, AbstractInsnNode instruction, Frame<SourceValue> before) {
         if (instruction instanceof MethodInsnNode call) {
-            int kind = switch (call.getOpcode()) {
-                case Opcodes.INVOKESTATIC -> Opcodes.H_INVOKESTATIC;
-                case Opcodes.INVOKESPECIAL -> Opcodes.H_INVOKESPECIAL;
-                default -> Opcodes.H_INVOKEVIRTUAL;
-            };
-            return of(new Other(code, call, before), new Handle(kind, call.owner, call.name, call.desc, call.itf), -1);
+            return of(new Other(code, call, before), Instructions.target(call), -1);
         }
         if (!(instruction instanceof InvokeDynamicInsnNode dynamic)) {
             return new Other(code, instruction, before);
@@ -71,6 +69,11 @@ record Call(
                 arguments);
     }
 
+    @Override
+    public List<SourceValue> operands() {
+        return arguments;
+    }
+
     boolean isLater() {
         return instruction instanceof InvokeDynamicInsnNode;
     }
@@ -85,13 +88,22 @@ record Call(
     }
 
     /** The receiver; nothing is known of it if there is none. */
-    SourceValue receiver() {
+    @Override
+    public SourceValue receiver() {
         return isStatic() ? UNKNOWN : arguments.get(0);
     }
 
     /** The arguments without the receiver. */
     List<SourceValue> passed() {
         return isStatic() ? arguments : arguments.subList(1, arguments.size());
+    }
+
+    /** The arguments for the parameters whose declared type has an accepted internal name. */
+    Stream<SourceValue> passedAs(Predicate<String> accepted) {
+        Type[] types = Type.getArgumentTypes(descriptor);
+        return IntStream.range(0, types.length)
+                .filter(i -> accepted.test(types[i].getInternalName()))
+                .mapToObj(passed()::get);
     }
 
     /** For regular expressions, such as {@code java/util/List add(Ljava/lang/Object;)Z}. */
@@ -106,7 +118,7 @@ record Call(
 
     /** The name of the owner without its package. */
     String type() {
-        return owner.substring(owner.lastIndexOf('/') + 1).replace('$', '.');
+        return Classes.simpleName(owner);
     }
 
     /** For example {@code Instant.now()}. */

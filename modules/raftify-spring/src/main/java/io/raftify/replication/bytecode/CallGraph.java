@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,7 +31,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 
 /**
  * All code that some methods can run, by rapid type analysis: a virtual call leads to every class known to have an instance. It
@@ -48,27 +48,6 @@ public final class CallGraph {
             "java/lang/runtime/ObjectMethods",
             "java/lang/runtime/SwitchBootstraps");
 
-    /** The class, its superclasses from the nearest up, and then its interfaces. */
-    private static final ClassValue<List<Class<?>>> SUPERTYPES = new ClassValue<>() {
-        @Override
-        protected List<Class<?>> computeValue(Class<?> type) {
-            Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
-            all.addAll(type.getSuperclass() != null ? get(type.getSuperclass()) : List.of(Object.class));
-            Stream.of(type.getInterfaces()).forEach(each -> all.addAll(get(each)));
-            return List.copyOf(all);
-        }
-    };
-
-    private static final ClassValue<Set<String>> INSTANCE_METHODS = new ClassValue<>() {
-        @Override
-        protected Set<String> computeValue(Class<?> type) {
-            return Stream.of(type.getDeclaredMethods())
-                    .filter(method -> !Modifier.isStatic(method.getModifiers()))
-                    .map(method -> method.getName() + Type.getMethodDescriptor(method))
-                    .collect(Collectors.toSet());
-        }
-    };
-
     /** Something that leads to code. */
     sealed interface Node {}
 
@@ -76,7 +55,13 @@ public final class CallGraph {
     public record Access(Field field, boolean write) implements Node {}
 
     /** A call, which leads to the methods that it can select. */
-    record Signature(Class<?> owner, String name, String descriptor, boolean virtual) implements Node {}
+    record Signature(Class<?> owner, String name, String descriptor, boolean virtual) implements Node {
+
+        /** A call that selects this method and none that overrides it. */
+        static Signature exactly(Method method) {
+            return new Signature(method.getDeclaringClass(), method.getName(), Type.getMethodDescriptor(method), false);
+        }
+    }
 
     record Body(Class<?> owner, MethodNode method) implements Node {}
 
@@ -157,14 +142,11 @@ public final class CallGraph {
 
     /** Lets the calls that name one of the accepted supertypes reach the class. */
     void receive(Class<?> type, Predicate<Class<?>> accepted) {
-        for (Class<?> named : SUPERTYPES.get(type)) {
-            if (accepted.test(named)
-                    && receivers
-                            .computeIfAbsent(named, none -> new LinkedHashSet<>())
-                            .add(type)) {
+        Classes.hierarchy(type).filter(accepted).forEach(named -> {
+            if (receivers.computeIfAbsent(named, none -> new LinkedHashSet<>()).add(type)) {
                 virtualCalls.getOrDefault(named, Set.of()).forEach(call -> dispatch(call, call, type));
             }
-        }
+        });
     }
 
     /**
@@ -230,9 +212,9 @@ public final class CallGraph {
             link(holder, callback);
             visit(callback, from, callback.instruction());
         } else if (callback.instruction() instanceof TypeInsnNode created && created.getOpcode() == Opcodes.NEW) {
-            Class<?> type = load(from, created.desc);
+            Class<?> type = Classes.load(from, created.desc);
             hold(type);
-            SUPERTYPES.get(type).stream()
+            Classes.hierarchy(type)
                     .filter(library -> library.isInterface() && isLibrary.test(library))
                     .flatMap(library -> Stream.of(library.getDeclaredMethods()))
                     .filter(method -> Modifier.isAbstract(method.getModifiers()))
@@ -261,18 +243,17 @@ public final class CallGraph {
 
     /** Records that the code can hold an instance of exactly this class, or any constant of this enum. */
     public void instantiate(Class<?> type) {
-        if (instantiated.contains(type) || type.isPrimitive() || type.isArray() || isLibrary.test(type)) {
+        if (type.isPrimitive() || type.isArray() || isLibrary.test(type) || !instantiated.add(type)) {
             return;
         }
-        instantiated.add(type);
         receive(type, named -> true);
         // Library code can call whatever a library type declares.
-        for (Class<?> level : SUPERTYPES.get(type)) {
-            if (!isLibrary.test(level)) {
-                files.of(level).methods.stream()
-                        .filter(method -> isDeclaredByLibrary(type, method))
-                        .forEach(method -> dispatch(
-                                new Instance(type), new Signature(type, method.name, method.desc, true), type));
+        List<Class<?>> libraries = Classes.hierarchy(type).filter(isLibrary).toList();
+        for (MethodNode method : ownLevels(type)
+                .flatMap(level -> files.of(level).methods.stream())
+                .toList()) {
+            if (libraries.stream().anyMatch(each -> Classes.declaresInstanceMethod(each, method.name + method.desc))) {
+                dispatch(new Instance(type), new Signature(type, method.name, method.desc, true), type);
             }
         }
         if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
@@ -283,25 +264,11 @@ public final class CallGraph {
             } else {
                 files.of(type).innerClasses.stream()
                         .filter(inner -> inner.innerName == null)
-                        .map(inner -> load(type, inner.name))
+                        .map(inner -> Classes.load(type, inner.name))
                         .filter(type::isAssignableFrom)
                         .forEach(this::instantiate);
             }
         }
-    }
-
-    private boolean isDeclaredByLibrary(Class<?> type, MethodNode method) {
-        for (Class<?> level : SUPERTYPES.get(type)) {
-            if (isLibrary.test(level) && declares(level, method.name + method.desc)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether the class itself declares an instance method with that name and descriptor. */
-    static boolean declares(Class<?> type, String signature) {
-        return INSTANCE_METHODS.get(type).contains(signature);
     }
 
     /** Reads all methods that have become reachable. */
@@ -352,11 +319,9 @@ public final class CallGraph {
                 .toList();
     }
 
-    /** Whether a call on a type of the application may reach an object of this type, or of one of its type arguments. */
-    boolean callsApplicationThrough(ResolvableType declared) {
-        return Stream.concat(Stream.of(declared), Stream.of(declared.getGenerics()))
-                .flatMap(type -> ownLevels(type.toClass()))
-                .anyMatch(virtualCalls::containsKey);
+    /** Whether a call on a type of the application may reach an object that the field holds. */
+    boolean callsApplicationThrough(Field field) {
+        return ApplicationCode.classesIn(field).flatMap(this::ownLevels).anyMatch(virtualCalls::containsKey);
     }
 
     void link(Node from, Node to) {
@@ -366,7 +331,7 @@ public final class CallGraph {
     }
 
     private void visit(Node node, Class<?> from, AbstractInsnNode instruction) {
-        int opcode = instruction.getOpcode();
+
         Consumer<Node> leadsTo = next -> {
             link(node, next);
             if (!(next instanceof Instance)) {
@@ -374,16 +339,11 @@ public final class CallGraph {
             }
         };
         if (instruction instanceof MethodInsnNode call) {
-            boolean virtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
-            invoke(from, new Signature(load(from, call.owner), call.name, call.desc, virtual), leadsTo);
+            visitConstant(from, Instructions.target(call), leadsTo);
         } else if (instruction instanceof FieldInsnNode field) {
-            access(
-                    load(from, field.owner),
-                    field.name,
-                    opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC,
-                    leadsTo);
-        } else if (instruction instanceof TypeInsnNode type && opcode == Opcodes.NEW) {
-            create(load(from, type.desc), leadsTo);
+            access(Classes.load(from, field.owner), field.name, Instructions.isAssignment(field), leadsTo);
+        } else if (instruction instanceof TypeInsnNode type && type.getOpcode() == Opcodes.NEW) {
+            create(Classes.load(from, type.desc), leadsTo);
         } else if (instruction instanceof LdcInsnNode constant) {
             visitConstant(from, constant.cst, leadsTo);
         } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
@@ -391,7 +351,7 @@ public final class CallGraph {
                 throw new UnknownReachException(from.getName() + " links calls at run time");
             }
             if (dynamic.bsm.getOwner().equals(LAMBDAS)) {
-                create(load(from, Type.getReturnType(dynamic.desc).getInternalName()), leadsTo);
+                create(Classes.load(from, Type.getReturnType(dynamic.desc).getInternalName()), leadsTo);
             }
             Stream.of(dynamic.bsmArgs).forEach(argument -> visitConstant(from, argument, leadsTo));
         }
@@ -407,12 +367,12 @@ public final class CallGraph {
             throw new UnknownReachException(from.getName() + " links constants at run time");
         } else if (constant instanceof Type type && type.getSort() == Type.OBJECT) {
             // An enum's class yields its constants, and an interface may be a further one of a lambda.
-            Class<?> named = load(from, type.getInternalName());
+            Class<?> named = Classes.load(from, type.getInternalName());
             if (named.isEnum() || (strict && named.isInterface())) {
                 create(named, leadsTo);
             }
         } else if (constant instanceof Handle handle) {
-            Class<?> owner = load(from, handle.getOwner());
+            Class<?> owner = Classes.load(from, handle.getOwner());
             int tag = handle.getTag();
             if (tag <= Opcodes.H_PUTSTATIC) {
                 access(owner, handle.getName(), tag >= Opcodes.H_PUTFIELD, leadsTo);
@@ -444,11 +404,8 @@ public final class CallGraph {
     private void invoke(Class<?> from, Signature call, Consumer<Node> leadsTo) {
         if (strict) {
             mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
-            Class<?> library = call.owner();
-            while (library != null && !LibraryCode.isUnread(library)) {
-                library = library.getSuperclass();
-            }
-            if (library != null && !LibraryCode.isConfined(library, call.name())) {
+            Stream<Class<?>> levels = Stream.iterate(call.owner(), Objects::nonNull, Class::getSuperclass);
+            if (!levels.filter(isLibrary).limit(1).allMatch(library -> LibraryCode.isConfined(library, call.name()))) {
                 throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
             }
         }
@@ -459,8 +416,7 @@ public final class CallGraph {
     /** A strict graph takes overridden methods too. */
     private void dispatch(Node from, Signature call, Class<?> receiver) {
         List<Body> declared = ownLevels(receiver)
-                .flatMap(type -> files.of(type).methods.stream()
-                        .filter(method -> method.name.equals(call.name()) && method.desc.equals(call.descriptor()))
+                .flatMap(type -> Instructions.methods(files.of(type), call.name() + call.descriptor())
                         .map(method -> new Body(type, method)))
                 .toList();
         for (Body body : declared) {
@@ -486,14 +442,6 @@ public final class CallGraph {
     }
 
     private Stream<Class<?>> ownLevels(Class<?> type) {
-        return SUPERTYPES.get(type).stream().filter(level -> !isLibrary.test(level));
-    }
-
-    static Class<?> load(Class<?> from, String internalName) {
-        try {
-            return Class.forName(internalName.replace('/', '.'), false, from.getClassLoader());
-        } catch (ClassNotFoundException absent) {
-            throw new UnknownReachException(from.getName() + " refers to the missing class " + absent.getMessage());
-        }
+        return Classes.hierarchy(type).filter(level -> !isLibrary.test(level));
     }
 }

@@ -2,7 +2,8 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Deterministic.Kind;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Why something in a replicated bean could make members differ, and what to write instead; and the calls of the JDK and of
@@ -22,7 +23,9 @@ enum Cause {
             "java/util/Calendar getInstance",
             "kotlin(/time|x/datetime)/(Clock\\S*|Instant\\$Companion) now",
             "kotlinx/datetime/ClockKt todayIn",
-            "kotlin/time/\\S+ (markNow|elapsedNow|has(Not)?PassedNow)"),
+            "kotlin/time/\\S+ (markNow|elapsedNow|has(Not)?PassedNow)",
+            Cause.FURTHER,
+            "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
     RANDOM(
             Kind.RANDOM,
             "draws random numbers",
@@ -33,7 +36,9 @@ enum Cause {
             "java/util/Collections shuffle\\(Ljava/util/List;\\)",
             "java/util/(Splittable)?Random (<init>\\(\\)|next|ints|longs|doubles)",
             "java/util/concurrent/ThreadLocalRandom current",
-            "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)"),
+            "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)",
+            Cause.FURTHER,
+            "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
     KOTLIN_RANDOM(
             Kind.RANDOM,
             "draws random numbers",
@@ -47,7 +52,9 @@ enum Cause {
             "Take it from CommandContext.uuid(), or pass it as an argument.",
             "java/util/UUID randomUUID",
             "kotlin/uuid/Uuid\\$Companion (random|generateV)",
-            "org/springframework/util/IdGenerator generateId"),
+            "org/springframework/util/IdGenerator generateId",
+            Cause.FURTHER,
+            "com/fasterxml/uuid/\\S+ generate\\(\\)"),
     THREADS(
             Kind.THREADS,
             "uses other threads",
@@ -88,13 +95,17 @@ enum Cause {
             "org/springframework/(amqp|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
             "org/springframework/data/(?!domain/|util/)",
             "org/springframework/web/(client|reactive/function/client|service)/",
-            "org/springframework/core/io/(?!\\S*Resource(Loader|PatternResolver) )"),
+            "org/springframework/core/io/(?!\\S*Resource(Loader|PatternResolver) )",
+            Cause.FURTHER,
+            "(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
     EVENT(
             Kind.EVENTS,
             "publishes a Spring event",
             "its listeners run inside the command on every member, and again after a restart.",
             "Use CommandContext.publish(event). To change other state, call the listener's method directly.",
-            "org/springframework/context/ApplicationEventPublisher publish"),
+            "org/springframework/context/ApplicationEventPublisher publish",
+            Cause.FURTHER,
+            "org/springframework/context/event/ApplicationEventMulticaster multicast"),
     LOCALE(
             Kind.ENVIRONMENT,
             "uses the JVM's default locale or charset",
@@ -135,12 +146,16 @@ enum Cause {
             Kind.ENVIRONMENT,
             "reads a value of the caller's thread",
             "a command runs on another thread, which lacks that value.",
-            "Read it before the call, and pass it as an argument."),
+            "Read it before the call, and pass it as an argument.",
+            Cause.FURTHER,
+            "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
     CACHE(
             Kind.ENVIRONMENT,
             "reads a local cache",
             "each member has other entries.",
-            "Compute the value in the command, or pass it as an argument."),
+            "Compute the value in the command, or pass it as an argument.",
+            Cause.FURTHER,
+            "(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)"),
     IDENTITY(
             Kind.IDENTITY,
             "uses the identity of an object",
@@ -199,7 +214,10 @@ enum Cause {
             Kind.REFLECTION,
             "runs code by reflection",
             "the startup check cannot see what that code does.",
-            "Call the code directly."),
+            "Call the code directly.",
+            Cause.FURTHER,
+            "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call",
+            "org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)"),
     LOOSE_CONSTANT(
             Kind.IDENTITY,
             "uses a constant that loses its identity",
@@ -251,11 +269,15 @@ enum Cause {
             "a command that is called on it skips the bean's proxy, and changes only this member.",
             "Hand out the proxy instead: inject an ObjectProvider of the bean's type, and call getObject().");
 
+    /** Precedes the calls that are not well known, and so never fail a start with {@code check=fail}. */
+    private static final String FURTHER = "";
+
     private final Kind kind;
     private final String what;
     private final String why;
     private final String remedy;
-    private final @Nullable Pattern calls;
+    private final Pattern wellKnownCalls;
+    private final Pattern calls;
 
     /** @param remedy may have {@code {}} for the field that the detail begins with, which makes each field a cause of its own */
     Cause(Kind kind, String what, String why, String remedy, String... calls) {
@@ -263,15 +285,31 @@ enum Cause {
         this.what = what;
         this.why = why;
         this.remedy = remedy;
-        this.calls = calls.length == 0 ? null : Pattern.compile("(?!\\S+Exception )(" + String.join("|", calls) + ")");
+        this.wellKnownCalls = anyOf(Stream.of(calls).takeWhile(each -> !each.equals(FURTHER)));
+        this.calls = anyOf(Stream.of(calls).filter(each -> !each.equals(FURTHER)));
+    }
+
+    /** The first alternative never matches, so that a cause can have no calls. */
+    private static Pattern anyOf(Stream<String> calls) {
+        return Pattern.compile(calls.map("|"::concat).collect(Collectors.joining("", "(?!\\S+Exception )((?!)", ")")));
+    }
+
+    /** The causes that list the call, whether it is well known or not. */
+    static Stream<Cause> of(String call) {
+        return Stream.of(values()).filter(cause -> cause.calls.matcher(call).lookingAt());
     }
 
     Kind kind() {
         return kind;
     }
 
+    static boolean isClockOrChance(String call) {
+        return CLOCK.has(call) || RANDOM.has(call) || UUID.has(call);
+    }
+
+    /** Whether it is one of the well-known calls. */
     boolean has(String call) {
-        return calls != null && calls.matcher(call).lookingAt();
+        return wellKnownCalls.matcher(call).lookingAt();
     }
 
     /** @param detail the call or field, for example {@code Instant.now()} */

@@ -18,7 +18,6 @@ import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.TableSwitchInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -62,12 +61,9 @@ public final class ClassCode {
         }
         CRC32C hash = new CRC32C();
         for (int i = 0; i < code.methods.size(); i++) {
-            List<LabelNode> labels = new ArrayList<>();
-            code.methods.get(i).instructions.forEach(each -> {
-                if (each instanceof LabelNode label) {
-                    labels.add(label);
-                }
-            });
+            List<AbstractInsnNode> labels = Instructions.of(code.methods.get(i))
+                    .filter(LabelNode.class::isInstance)
+                    .toList();
             for (AbstractInsnNode instruction : code.methods.get(i).instructions) {
                 hash.update(code.describe(instruction, labels).getBytes(StandardCharsets.UTF_8));
             }
@@ -75,18 +71,12 @@ public final class ClassCode {
         return HexFormat.of().toHexDigits((int) hash.getValue());
     }
 
-    private String describe(AbstractInsnNode instruction, List<LabelNode> labels) {
+    private String describe(AbstractInsnNode instruction, List<AbstractInsnNode> labels) {
         int opcode = instruction.getOpcode();
         if (instruction instanceof MethodInsnNode call) {
-            return COMPILER_CALLS
-                            .matcher(call.owner + "." + call.name + call.desc)
-                            .matches()
-                    ? ""
-                    : describeCall(
-                            call.owner,
-                            call.name,
-                            call.desc,
-                            opcode == Opcodes.INVOKESTATIC || opcode == Opcodes.INVOKESPECIAL);
+            boolean exact = opcode == Opcodes.INVOKESTATIC || opcode == Opcodes.INVOKESPECIAL;
+            String key = call.owner + "." + call.name + call.desc;
+            return COMPILER_CALLS.matcher(key).matches() ? "" : describeCall(Instructions.target(call), exact);
         }
         if (opcode == Opcodes.CHECKCAST || opcode == Opcodes.DUP || opcode == Opcodes.POP || opcode == Opcodes.NOP) {
             return "";
@@ -94,7 +84,7 @@ public final class ClassCode {
         return opcode + " " + operandOf(instruction, labels) + ";";
     }
 
-    private Object operandOf(AbstractInsnNode instruction, List<LabelNode> labels) {
+    private Object operandOf(AbstractInsnNode instruction, List<AbstractInsnNode> labels) {
         if (instruction instanceof FieldInsnNode field) {
             ClassNode owner = find(field.owner);
             if (field.getOpcode() == Opcodes.GETSTATIC || (owner != null && (owner.access & Opcodes.ACC_ENUM) != 0)) {
@@ -104,13 +94,8 @@ public final class ClassCode {
         } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
             return Stream.of(dynamic.bsmArgs)
                     .filter(each -> !(each instanceof Type))
-                    .map(each -> each instanceof Handle handle
-                            ? describeCall(
-                                    handle.getOwner(),
-                                    handle.getName(),
-                                    handle.getDesc(),
-                                    handle.getTag() == Opcodes.H_INVOKESTATIC)
-                            : each)
+                    .map(each ->
+                            each instanceof Handle to ? describeCall(to, to.getTag() == Opcodes.H_INVOKESTATIC) : each)
                     .toList();
         } else if (instruction instanceof LdcInsnNode constant) {
             return constant.cst;
@@ -132,7 +117,10 @@ public final class ClassCode {
     }
 
     /** Compilers disagree on the owner of an inherited method, so only that of a static method or a constructor counts. */
-    private String describeCall(String owner, String name, String descriptor, boolean exact) {
+    private String describeCall(Handle target, boolean exact) {
+        String owner = target.getOwner();
+        String name = target.getName();
+        String descriptor = target.getDesc();
         int number = follow(owner, name, descriptor);
         if (number >= 0 && !exact && !name.startsWith("lambda$")) {
             // The converter may override what its superclass calls.
@@ -186,27 +174,28 @@ public final class ClassCode {
         Class<?> owner = field.getDeclaringClass();
         try {
             return Stream.of(owner.getNestMembers())
-                    .anyMatch(member -> read(member, Type.getInternalName(member)).methods.stream()
+                    .anyMatch(member -> ClassFiles.withoutLines(member).methods.stream()
                             .filter(method -> member != owner || !method.name.equals("<init>"))
-                            .flatMap(method -> Stream.of(method.instructions.toArray()))
-                            .anyMatch(each -> each instanceof FieldInsnNode write
-                                    && write.getOpcode() == Opcodes.PUTFIELD
-                                    && write.name.equals(field.getName())
-                                    && write.owner.equals(Type.getInternalName(owner))));
-        } catch (IllegalStateException unreadable) {
+                            .flatMap(Instructions::of)
+                            .anyMatch(
+                                    each -> each.getOpcode() == Opcodes.PUTFIELD && Instructions.assigns(each, field)));
+        } catch (UnknownReachException unreadable) {
             return true;
         }
     }
 
     /** Whether a method without parameters tests the field for null or zero, assigns it and returns a value; false if that is unknown. */
     public static boolean isFilledOnFirstUse(Field field) {
-        Class<?> owner = field.getDeclaringClass();
+        return !Modifier.isFinal(field.getModifiers())
+                && readableMethods(field.getDeclaringClass())
+                        .anyMatch(method -> method.desc.matches("\\(\\)[^V].*") && fills(method, field.getName()));
+    }
+
+    private static Stream<MethodNode> readableMethods(Class<?> type) {
         try {
-            return !Modifier.isFinal(field.getModifiers())
-                    && read(owner, Type.getInternalName(owner)).methods.stream()
-                            .anyMatch(method -> method.desc.matches("\\(\\)[^V].*") && fills(method, field.getName()));
-        } catch (IllegalStateException unreadable) {
-            return false;
+            return ClassFiles.withoutLines(type).methods.stream();
+        } catch (UnknownReachException unreadable) {
+            return Stream.empty();
         }
     }
 
@@ -230,14 +219,10 @@ public final class ClassCode {
 
     /** Whether a method that is not private changes something and always returns {@code this}; false if that is unknown. */
     public static boolean hasFluentMutator(Class<?> type) {
-        try {
-            return Stream.<Class<?>>iterate(
-                            type, each -> each != null && each.getClassLoader() != null, Class::getSuperclass)
-                    .flatMap(owner -> read(owner, Type.getInternalName(owner)).methods.stream())
-                    .anyMatch(ClassCode::isFluentMutator);
-        } catch (IllegalStateException unreadable) {
-            return false;
-        }
+        return Classes.hierarchy(type)
+                .takeWhile(each -> each.getClassLoader() != null)
+                .flatMap(ClassCode::readableMethods)
+                .anyMatch(ClassCode::isFluentMutator);
     }
 
     private static boolean isFluentMutator(MethodNode method) {
@@ -264,14 +249,14 @@ public final class ClassCode {
         return vendorOf(one).equals(vendorOf(other));
     }
 
-    private static List<String> vendorOf(String name) {
+    static List<String> vendorOf(String name) {
         return Stream.of(ClassUtils.getPackageName(name).split("\\.")).limit(2).toList();
     }
 
     private static ClassNode read(Class<?> neighbor, String name) {
         try {
             return ClassFiles.withoutLines(name, neighbor);
-        } catch (IOException | IllegalArgumentException unreadable) {
+        } catch (UnknownReachException unreadable) {
             throw new IllegalStateException(
                     "The class file of " + name + " cannot be read, so a change of " + neighbor.getName()
                             + " would go unnoticed. Compile it for a Java version that raftify supports.",

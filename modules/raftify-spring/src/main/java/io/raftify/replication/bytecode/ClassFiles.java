@@ -10,11 +10,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ClassFiles {
 
+    private static final int CONSTANT_CLASS = 7;
     private static final int MAJOR_VERSION_OFFSET = 6;
     private static final int MAJOR_VERSION_OF_JAVA_0 = 44;
 
@@ -32,6 +36,7 @@ public final class ClassFiles {
     private final Map<MethodNode, Code> codes = new ConcurrentHashMap<>();
     private final Map<AbstractInsnNode, Site> sites = new ConcurrentHashMap<>();
     private final Map<Class<?>, Inspection> inspections = new ConcurrentHashMap<>();
+    private final Map<Code, List<Program>> programs = new ConcurrentHashMap<>();
     private volatile boolean released;
 
     /** Frees the memory, at the end of the start. */
@@ -41,6 +46,7 @@ public final class ClassFiles {
         codes.clear();
         sites.clear();
         inspections.clear();
+        programs.clear();
     }
 
     /** The cache for one analysis: this one during the start, and a temporary one later. */
@@ -50,28 +56,24 @@ public final class ClassFiles {
 
     /** The class as the loader of {@code user} finds it; null if it has no file. */
     @Nullable ClassNode find(String internalName, Class<?> user) {
-        return parsed.computeIfAbsent(new Key(user.getClassLoader(), internalName), key -> {
-                    try {
-                        return read(internalName, user, ClassReader.SKIP_FRAMES);
-                    } catch (IOException unreadable) {
-                        throw new UncheckedIOException(unreadable);
-                    }
-                })
+        Key key = new Key(user.getClassLoader(), internalName);
+        return parsed.computeIfAbsent(key, unused -> read(internalName, user, ClassReader.SKIP_FRAMES))
                 .orElse(null);
     }
 
     /** Throws {@link UnknownReachException} if the class has no readable file. */
     ClassNode of(Class<?> type) {
-        String problem = "";
+        String name = Type.getInternalName(type);
+        return require(name, () -> Optional.ofNullable(find(name, type)));
+    }
+
+    private static ClassNode require(String internalName, Supplier<Optional<ClassNode>> reading) {
+        String problem = internalName.replace('/', '.') + " has no readable class file";
         try {
-            ClassNode node = find(Type.getInternalName(type), type);
-            if (node != null) {
-                return node;
-            }
+            return reading.get().orElseThrow(() -> new UnknownReachException(problem));
         } catch (UncheckedIOException | IllegalArgumentException unreadable) {
-            problem = " (" + unreadable.getMessage() + ")";
+            throw new UnknownReachException(problem + " (" + unreadable.getMessage() + ")");
         }
-        throw new UnknownReachException(type.getName() + " has no readable class file" + problem);
     }
 
     /** The method with the sources of its values. All checks share it, so each method is analyzed once. */
@@ -84,32 +86,65 @@ public final class ClassFiles {
         return value.insns.stream().map(sites::get).filter(Objects::nonNull);
     }
 
+    /** Keeps the program of an inspected bean for the analysis of the whole application. */
+    void add(Program program) {
+        program.codes()
+                .forEach(code -> programs.computeIfAbsent(code, none -> new CopyOnWriteArrayList<>())
+                        .add(program));
+    }
+
+    Stream<Program> programsWith(Code method) {
+        return programs.getOrDefault(method, List.of()).stream();
+    }
+
     Inspection inspection(Class<?> bean, Supplier<Inspection> inspect) {
         return inspections.computeIfAbsent(bean, unused -> inspect.get());
     }
 
-    /** Parses a file without caching it, for a check that matches exact sequences of instructions. */
-    static ClassNode withoutLines(Class<?> type) throws IOException {
+    /** Like {@link #of}, but without the cache, for a check that matches exact sequences of instructions. */
+    static ClassNode withoutLines(Class<?> type) {
         return withoutLines(Type.getInternalName(type), type);
     }
 
-    static ClassNode withoutLines(String internalName, Class<?> user) throws IOException {
-        return read(internalName, user, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES)
-                .orElseThrow(() -> new IOException("Class not found"));
+    static ClassNode withoutLines(String internalName, Class<?> user) {
+        return require(internalName, () -> read(internalName, user, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES));
     }
 
-    private static Optional<ClassNode> read(String internalName, Class<?> user, int options) throws IOException {
+    private static Optional<ClassNode> read(String internalName, Class<?> user, int options) {
         ClassLoader loader = user.getClassLoader();
         String file = internalName + ".class";
-        try (InputStream in =
-                loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file)) {
-            if (in == null) {
-                return Optional.empty();
-            }
-            ClassNode node = new ClassNode();
-            readerOf(internalName, in.readAllBytes()).accept(node, options);
-            return Optional.of(node);
+        return bytes(loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file))
+                .map(bytes -> {
+                    ClassNode node = new ClassNode();
+                    readerOf(internalName, bytes).accept(node, options);
+                    return node;
+                });
+    }
+
+    /** The file as the module of {@code user} finds it. */
+    static Optional<byte[]> bytes(String internalName, Class<?> user) {
+        return bytes(user.getResourceAsStream("/" + internalName + ".class"));
+    }
+
+    private static Optional<byte[]> bytes(@Nullable InputStream file) {
+        try (file) {
+            return file == null ? Optional.empty() : Optional.of(file.readAllBytes());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException("A class file cannot be read: " + unreadable, unreadable);
         }
+    }
+
+    /** The offsets of the entries with this tag in the constant pool. */
+    static IntStream constants(ClassReader file, int tag) {
+        return IntStream.range(1, file.getItemCount())
+                .map(file::getItem)
+                .filter(offset -> offset > 0 && file.readByte(offset - 1) == tag);
+    }
+
+    /** The internal names of the classes in the constant pool. */
+    static Stream<String> classesNamedIn(ClassReader file) {
+        char[] buffer = new char[file.getMaxStringLength()];
+        return constants(file, CONSTANT_CLASS).mapToObj(offset -> file.readUTF8(offset, buffer));
     }
 
     /** ASM's own message names neither the class nor the Java release, and the class may belong to the JDK. */

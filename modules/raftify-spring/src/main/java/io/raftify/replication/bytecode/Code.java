@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -114,10 +116,12 @@ final class Code {
 
     /** Whether a value in this method can only be its receiver. */
     boolean isThis(SourceValue value) {
-        return !isStatic()
-                && value.insns.size() == 1
-                && value.insns.iterator().next() instanceof VarInsnNode argument
-                && argument.var == 0;
+        return !isStatic() && value.insns.size() == 1 && value.insns.stream().allMatch(argument(0));
+    }
+
+    /** Recognizes the source of an argument. The receiver counts as the first. */
+    static Predicate<AbstractInsnNode> argument(int position) {
+        return source -> source instanceof VarInsnNode argument && argument.var == position;
     }
 
     /** The receiver counts as the first argument. */
@@ -150,6 +154,19 @@ final class Code {
     /** The instructions that can be reached. */
     List<Site> sites() {
         return sites;
+    }
+
+    /** Whether the test accepts every instruction that computes with the value, given the value's position among its operands. */
+    boolean acceptsAllUses(Predicate<AbstractInsnNode> isValue, BiPredicate<Site, Integer> test) {
+        for (Site user : sites) {
+            List<SourceValue> operands = user.operands();
+            for (int i = 0; i < operands.size(); i++) {
+                if (operands.get(i).insns.stream().anyMatch(isValue) && !test.test(user, i)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** The objects that the method returns. */
@@ -190,7 +207,7 @@ final class Code {
     }
 
     String className() {
-        return owner.name.substring(owner.name.lastIndexOf('/') + 1).replace('$', '.');
+        return Classes.simpleName(owner.name);
     }
 
     boolean isLambda() {

@@ -1,15 +1,11 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.ClassReader;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URL;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +21,6 @@ public final class CodeFingerprint {
     private static final Logger log = LoggerFactory.getLogger(CodeFingerprint.class);
 
     private static final int MAX_CLASSES_PER_BEAN = 500;
-    private static final int CONSTANT_CLASS = 7;
 
     private CodeFingerprint() {}
 
@@ -35,14 +30,14 @@ public final class CodeFingerprint {
         for (Class<?> bean : beans) {
             try {
                 add(bean, checksum);
-            } catch (IOException | RuntimeException unreadable) {
+            } catch (RuntimeException unreadable) {
                 log.debug("The fingerprint omits some class files of {}", bean, unreadable);
             }
         }
         return checksum.getValue() + 1;
     }
 
-    private static void add(Class<?> bean, CRC32C checksum) throws IOException {
+    private static void add(Class<?> bean, CRC32C checksum) {
         String first = bean.getName().replace('.', '/');
         String root = root(bean, first);
         if (root == null) {
@@ -51,18 +46,12 @@ public final class CodeFingerprint {
         Set<String> seen = new HashSet<>(Set.of(first));
         Deque<String> pending = new ArrayDeque<>(seen);
         for (int count = 0; count < MAX_CLASSES_PER_BEAN && !pending.isEmpty(); count++) {
-            try (InputStream in = Objects.requireNonNull(bean.getResourceAsStream("/" + pending.remove() + ".class"))) {
-                byte[] file = in.readAllBytes();
-                checksum.update(file);
-                for (String used : referencedClasses(new ClassReader(file))) {
-                    if (!used.startsWith("java/")
-                            && !used.startsWith("[")
-                            && seen.add(used)
-                            && root.equals(root(bean, used))) {
-                        pending.add(used);
-                    }
-                }
-            }
+            byte[] file = ClassFiles.bytes(pending.remove(), bean).orElseThrow();
+            checksum.update(file);
+            ClassFiles.classesNamedIn(new ClassReader(file))
+                    .filter(used -> !used.startsWith("java/") && !used.startsWith("["))
+                    .filter(used -> seen.add(used) && root.equals(root(bean, used)))
+                    .forEach(pending::add);
         }
     }
 
@@ -77,17 +66,5 @@ public final class CodeFingerprint {
             root = root.substring(0, root.lastIndexOf('/'));
         }
         return root;
-    }
-
-    private static List<String> referencedClasses(ClassReader file) {
-        List<String> names = new ArrayList<>();
-        char[] buffer = new char[file.getMaxStringLength()];
-        for (int item = 1; item < file.getItemCount(); item++) {
-            int offset = file.getItem(item);
-            if (offset > 0 && file.readByte(offset - 1) == CONSTANT_CLASS) {
-                names.add(file.readUTF8(offset, buffer));
-            }
-        }
-        return names;
     }
 }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -20,28 +19,11 @@ import org.springframework.core.ResolvableType;
 
 /** Resolves the calls of commands and queries to the beans that were injected, or that they look up. */
 @NullMarked
-final class Collaborators implements HeldObjects.Guide {
+record Collaborators(
+        ClassFiles files, Application application, ApplicationCode code, StateFields state, Consumer<String> unread)
+        implements HeldObjects.Guide {
 
     private static final int MAX_ELEMENTS = 1_000;
-
-    private final ClassFiles files;
-    private final Application application;
-    private final ApplicationCode code;
-    private final StateFields state;
-    private final Consumer<String> unread;
-
-    Collaborators(
-            ClassFiles files,
-            Application application,
-            ApplicationCode code,
-            StateFields state,
-            Consumer<String> unread) {
-        this.files = files;
-        this.application = application;
-        this.code = code;
-        this.state = state;
-        this.unread = unread;
-    }
 
     Reach reachOf(Collection<Signature> entries) {
         HeldObjects objects = new HeldObjects(files, code::contains, this);
@@ -54,12 +36,12 @@ final class Collaborators implements HeldObjects.Guide {
         state.valueClasses().filter(Collaborators::hasKnownObjects).forEach(graph::hold);
         entries.forEach(graph::call);
         complete(objects);
-        Reach reach = new Reach(files, objects, entries);
-        if (!new Validators(code, state).addTo(reach)) {
+        Reach reach = new Reach(this, objects, entries);
+        if (!new Validators(reach).addCalls()) {
             return reach;
         }
         complete(objects);
-        return new Reach(files, objects, entries);
+        return new Reach(this, objects, entries);
     }
 
     private void complete(HeldObjects objects) {
@@ -70,24 +52,22 @@ final class Collaborators implements HeldObjects.Guide {
             objects.complete();
             before = lookedUp.size();
             for (Field field : objects.usedFields()) {
-                if (objects.valuesOf(field).stream().anyMatch(Collaborators::isDeferred) && lookedUp.add(field)) {
-                    ResolvableType type = ResolvableType.forField(field);
-                    Class<?> wanted = (ObjectFactory.class.isAssignableFrom(field.getType())
-                                    ? type.getGeneric(0)
-                                    : type)
-                            .toClass();
-                    if (code.contains(wanted)) {
-                        addBeans(new CallGraph.Access(field, false), wanted, objects);
-                    }
-                }
+                objects.valuesOf(field).stream()
+                        .flatMap(value -> deferredType(field, value).stream())
+                        .filter(wanted -> lookedUp.add(field) && code.contains(wanted))
+                        .forEach(wanted -> addBeans(new CallGraph.Access(field, false), wanted, objects));
             }
             graph.callsWithoutReceiver().stream().filter(lookedUp::add).forEach(call -> lookUp(call, objects));
         } while (lookedUp.size() > before);
     }
 
-    private static boolean isDeferred(Object injected) {
-        return injected instanceof ObjectFactory<?>
-                || (injected instanceof Advised && AopProxyUtils.getSingletonTarget(injected) == null);
+    /** The type of the bean that is looked up at each use, if the field holds a provider or a lazy or scoped proxy. */
+    static Optional<Class<?>> deferredType(Field field, Object injected) {
+        if (injected instanceof ObjectFactory<?>) {
+            return Optional.of(ResolvableType.forField(field).getGeneric(0).toClass());
+        }
+        boolean lazy = injected instanceof Advised && AopProxyUtils.getSingletonTarget(injected) == null;
+        return lazy ? Optional.of(ResolvableType.forField(field).toClass()) : Optional.empty();
     }
 
     private void addBeans(CallGraph.Node holder, Class<?> type, HeldObjects objects) {
@@ -126,10 +106,8 @@ final class Collaborators implements HeldObjects.Guide {
 
     @Override
     public boolean mayHoldCallbacks(Field field) {
-        ResolvableType type = ResolvableType.forField(field);
         return state.contains(field)
-                || Stream.concat(Stream.of(type), Stream.of(type.getGenerics()))
-                        .map(ResolvableType::toClass)
+                || ApplicationCode.classesIn(field)
                         .anyMatch(raw -> !raw.isArray()
                                 && !hasKnownObjects(raw)
                                 && !Iterable.class.isAssignableFrom(raw)
@@ -143,21 +121,10 @@ final class Collaborators implements HeldObjects.Guide {
 
     /** A collection of any other library might load its content. */
     static Collection<?> elementsOf(Object container) {
-        if (container instanceof Object[] array) {
-            return Stream.of(array).limit(MAX_ELEMENTS).toList();
-        }
-        String type = container.getClass().getName();
-        if (!type.startsWith("java.util.") && !type.startsWith("com.google.common.collect.")) {
-            return List.of();
-        }
-        if (container instanceof Optional<?> optional) {
-            return optional.stream().toList();
-        }
+        boolean plain =
+                container.getClass().getName().matches("(\\[|java\\.util\\.|com\\.google\\.common\\.collect\\.).*");
         try {
-            Object content = container instanceof Map<?, ?> map ? map.values() : container;
-            return content instanceof Collection<?> elements
-                    ? elements.stream().limit(MAX_ELEMENTS).toList()
-                    : List.of();
+            return plain ? BuildCode.elementsOf(container).limit(MAX_ELEMENTS).toList() : List.of();
         } catch (ConcurrentModificationException | IllegalStateException inUse) {
             // Injected beans do not change, so this is data, or a view of a stored map.
             return List.of();

@@ -8,21 +8,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.springframework.util.ClassUtils;
 
 /** Deserialization finds a constant only in a final field of its class, a supertype or the enclosing class. */
 @NullMarked
-final class ConstantRule {
-
-    private final Reach reach;
-    private final StateFields state;
-    private final Findings findings;
-
-    ConstantRule(Reach reach, StateFields state, Findings findings) {
-        this.reach = reach;
-        this.state = state;
-        this.findings = findings;
-    }
+record ConstantRule(Reach reach, Findings findings) {
 
     void check(Site use) {
         usedAsAWhole(use).stream()
@@ -30,15 +19,15 @@ final class ConstantRule {
                 .filter(read -> read.opcode() == Opcodes.GETSTATIC)
                 .forEach(read -> {
                     Field field = reach.field(read);
-                    if (field == null || !state.users().containsKey(field.getType())) {
+                    if (field == null || !reach.state().users().containsKey(field.getType())) {
                         return;
                     }
                     if ((use.opcode() == Opcodes.IF_ACMPEQ || use.opcode() == Opcodes.IF_ACMPNE)
                             && becomesEqualCopy(field)
                             && !alsoCallsEquals(use.code(), field)) {
-                        findings.add(reach, Cause.VALUE_IDENTITY, read, WriteRule.nameOf(field));
+                        findings.add(Cause.VALUE_IDENTITY, read, WriteRule.nameOf(field));
                     } else if (losesIdentity(field, false)) {
-                        findings.add(reach, Cause.LOOSE_CONSTANT, read, WriteRule.nameOf(field));
+                        findings.add(Cause.LOOSE_CONSTANT, read, WriteRule.nameOf(field));
                     }
                 });
     }
@@ -47,15 +36,10 @@ final class ConstantRule {
     private boolean becomesEqualCopy(Field constant) {
         Class<?> type = constant.getType();
         return type.isRecord()
-                || (hasEquals(type)
+                || (Classes.hasEquals(type)
                         && !type.isEnum()
                         && !KotlinTypes.isObject(type)
-                        && (state.isInTrees(type) || losesIdentity(constant, true)));
-    }
-
-    private static boolean hasEquals(Class<?> type) {
-        return !type.isInterface()
-                && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
+                        && (reach.state().isInTrees(type) || losesIdentity(constant, true)));
     }
 
     /** The comparison of identities is then only a shortcut. */
@@ -83,13 +67,12 @@ final class ConstantRule {
     private boolean losesIdentity(Field field, boolean withEquals) {
         Class<?> holder = field.getDeclaringClass();
         return !holder.isEnum()
-                && reach.assignments(field).stream()
-                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
+                && reach.assignedValues(field)
                         .filter(value -> value.opcode() != Opcodes.GETSTATIC)
                         .<Class<?>>map(value -> value.instruction() instanceof TypeInsnNode created
-                                ? CallGraph.load(holder, created.desc)
+                                ? Classes.load(holder, created.desc)
                                 : field.getType())
-                        .filter(type -> !type.isInterface() && hasEquals(type) == withEquals)
+                        .filter(type -> !type.isInterface() && Classes.hasEquals(type) == withEquals)
                         .anyMatch(type -> !Modifier.isFinal(field.getModifiers())
                                 || !(holder.isAssignableFrom(type) || holder == type.getDeclaringClass()));
     }

@@ -1,8 +1,6 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.ClassReader;
 import io.raftify.asm.ClassWriter;
-import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
@@ -11,8 +9,6 @@ import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -20,7 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -44,7 +39,7 @@ public final class ConstructorFingerprint {
             "(?!\\S+ (requireNonNull|check|getClass|equals|contains)|java/util/\\w+ copyOf|\\S+Exception )(java|kotlin)/"
                     + "(\\S+ (sort|min\\(L|max\\(L)|util/\\S+ (toString|hashCode)|\\S+ [^(]+\\([^)]*L(?!java/(lang/(String|CharSequence);|math/|time/|util/Locale)))");
 
-    private final Map<MethodNode, ClassNode> owners = new LinkedHashMap<>();
+    private final Map<MethodNode, String> owners = new LinkedHashMap<>();
     private final Class<?> type;
     private final CRC32C checksum = new CRC32C();
     private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
@@ -83,11 +78,9 @@ public final class ConstructorFingerprint {
                     code.owners.keySet().stream().skip(followed).toList();
             followed += methods.size();
             methods.stream()
-                    .filter(method -> !Objects.requireNonNull(code.owners.get(method))
-                            .name
-                            .startsWith("kotlin/"))
-                    .forEach(method -> method.instructions.forEach(
-                            instruction -> code.followInto(parts, isEnumLike, instruction)));
+                    .filter(method -> !code.owners.getOrDefault(method, "").startsWith("kotlin/"))
+                    .flatMap(Instructions::of)
+                    .forEach(instruction -> code.followInto(parts, isEnumLike, instruction));
             code.hashPending();
         }
         return code.checksum.getValue();
@@ -102,9 +95,7 @@ public final class ConstructorFingerprint {
             parts.forEach(this::reachCallbacks);
         } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
             callOn(parts, dynamic.bsm.getOwner(), dynamic.name, dynamic.desc);
-            Stream.of(dynamic.bsmArgs)
-                    .filter(Handle.class::isInstance)
-                    .map(Handle.class::cast)
+            Instructions.targets(dynamic)
                     .forEach(target -> callOn(parts, target.getOwner(), target.getName(), target.getDesc()));
         }
     }
@@ -131,24 +122,15 @@ public final class ConstructorFingerprint {
 
     /** The generated methods of a record follow from its components. */
     private void reachCallbacks(Class<?> part) {
-        withConstantBodies(part)
-                .forEach(each -> reach(
-                        each,
-                        method -> method.name.matches("toString|hashCode|equals|compareTo")
-                                && Stream.of(method.instructions.toArray())
-                                        .noneMatch(instruction -> instruction instanceof InvokeDynamicInsnNode generated
-                                                && generated
-                                                        .bsm
-                                                        .getOwner()
-                                                        .equals("java/lang/runtime/ObjectMethods"))));
+        Predicate<MethodNode> isCallback = method -> method.name.matches("toString|hashCode|equals|compareTo")
+                && Instructions.of(method).noneMatch(Instructions::isOfGeneratedMethod);
+        withConstantBodies(part).forEach(each -> reach(each, isCallback));
     }
 
     private static Stream<Class<?>> subtypesOf(String owner, Collection<Class<?>> parts) {
         return parts.stream()
-                .filter(part -> owner.equals("java/lang/Object")
-                        || BeanClasses.withSupertypes(part)
-                                .map(Type::getInternalName)
-                                .anyMatch(owner::equals));
+                .filter(part ->
+                        Classes.hierarchy(part).map(Type::getInternalName).anyMatch(owner::equals));
     }
 
     private static Stream<String> withConstantBodies(Class<?> part) {
@@ -176,17 +158,11 @@ public final class ConstructorFingerprint {
     }
 
     private void follow(AbstractInsnNode instruction) {
-        if (instruction instanceof MethodInsnNode call) {
-            call(call.owner, call.name, call.desc);
-        } else if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
+        if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
             reach(field.owner, method -> method.name.equals("<clinit>"));
-        } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
-            for (Object argument : lambda.bsmArgs) {
-                if (argument instanceof Handle target) {
-                    call(target.getOwner(), target.getName(), target.getDesc());
-                }
-            }
         }
+        Instructions.targets(instruction)
+                .forEach(target -> call(target.getOwner(), target.getName(), target.getDesc()));
     }
 
     private void call(String owner, String name, String descriptor) {
@@ -204,7 +180,7 @@ public final class ConstructorFingerprint {
             return;
         }
         for (MethodNode method : node.methods) {
-            if (owners.size() < MAX_METHODS && wanted.test(method) && owners.putIfAbsent(method, node) == null) {
+            if (owners.size() < MAX_METHODS && wanted.test(method) && owners.putIfAbsent(method, node.name) == null) {
                 pending.add(method);
             }
         }
@@ -214,21 +190,14 @@ public final class ConstructorFingerprint {
 
     /** Empty for a class of the JDK, and for one that cannot be parsed, whose whole file is hashed instead. */
     private Optional<ClassNode> read(String name) {
-        String file = name + ".class";
-        if (name.startsWith("java/") || ClassLoader.getPlatformClassLoader().getResource(file) != null) {
+
+        if (name.startsWith("java/") || ClassLoader.getPlatformClassLoader().getResource(name + ".class") != null) {
             return Optional.empty();
         }
-        byte[] bytes = {};
-        try (InputStream in = type.getResourceAsStream("/" + file)) {
-            if (in == null) {
-                return Optional.empty();
-            }
-            bytes = in.readAllBytes();
-            ClassNode node = new ClassNode();
-            new ClassReader(bytes).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            return Optional.of(node);
-        } catch (IOException | IllegalArgumentException unreadable) {
-            checksum.update(bytes);
+        try {
+            return Optional.of(ClassFiles.withoutLines(name, type));
+        } catch (UnknownReachException unreadable) {
+            ClassFiles.bytes(name, type).ifPresent(checksum::update);
             return Optional.empty();
         }
     }

@@ -23,24 +23,19 @@ final class DefaultTexts {
     private static final Pattern KEEPS_TEXT = Pattern.compile("java/lang/(invoke/)?String\\w* .*\\)Ljava/lang/String");
 
     private final Reach reach;
-    private final StateFields state;
 
     /** The calls that produce such a text, each with the name of the object's type. */
     private final Map<Site, String> conversions = new HashMap<>();
 
-    DefaultTexts(Reach reach, StateFields state) {
+    DefaultTexts(Reach reach) {
         this.reach = reach;
-        this.state = state;
-        reach.sites().forEach(site -> {
-            if (site instanceof Call call && call.is(CONVERTS)) {
-                call.arguments().stream()
-                        .flatMap(reach::sources)
-                        .map(DefaultTexts::typeOf)
-                        .filter(this::hasDefaultText)
-                        .forEach(type ->
-                                conversions.put(call, type.getClassName().replaceAll(".*[.$]", "")));
-            }
-        });
+        for (Call call : reach.calls().filter(each -> each.is(CONVERTS)).toList()) {
+            call.arguments().stream()
+                    .flatMap(reach::sources)
+                    .map(DefaultTexts::typeOf)
+                    .filter(this::hasDefaultText)
+                    .forEach(type -> conversions.put(call, type.getClassName().replaceAll(".*[.$]", "")));
+        }
     }
 
     /** The calls whose default texts the value may contain, each with the name of the object's type. */
@@ -49,16 +44,16 @@ final class DefaultTexts {
             return Map.of();
         }
         Map<Site, String> found = new HashMap<>();
-        Trace.origins(reach, value, site -> site instanceof Call call && call.is(KEEPS_TEXT) ? call.arguments() : null)
-                .stream()
-                .filter(conversions::containsKey)
-                .forEach(call -> found.put(call, conversions.get(call)));
+        new Trace(reach, value)
+                .originsBy(call -> call.is(KEEPS_TEXT) ? call.arguments() : List.of()).stream()
+                        .filter(conversions::containsKey)
+                        .forEach(call -> found.put(call, conversions.get(call)));
         return found;
     }
 
     /** The default text contains the hash code, so a class with its own {@code hashCode} has a stable one. */
     private boolean hasDefaultText(Type type) {
-        List<Class<?>> classes = state.valueClasses().toList();
+        List<Class<?>> classes = reach.state().valueClasses().toList();
         return type.getSort() == Type.ARRAY
                 || classes.stream()
                         .filter(declared -> Type.getType(declared).equals(type))

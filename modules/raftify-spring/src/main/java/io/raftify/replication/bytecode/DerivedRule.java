@@ -8,15 +8,14 @@ import io.raftify.asm.tree.JumpInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** A {@link Derived} field is empty in a restored object, and members do not compare it, so nothing else would notice its misuse. */
 @NullMarked
@@ -27,43 +26,45 @@ final class DerivedRule {
     private static final int MAX_METHODS = 200;
 
     private final Reach commands;
-    private final StateFields state;
+
     private final Findings findings;
 
     /** What commands do to each field outside of constructors. */
-    private final Map<Field, List<Site>> changes = new HashMap<>();
+    private final MultiValueMap<Field, Site> changes = new LinkedMultiValueMap<>();
 
-    DerivedRule(Reach commands, StateFields state, Findings findings) {
-        this.state = state;
+    DerivedRule(Reach commands, Findings findings) {
+
         this.commands = commands;
         this.findings = findings;
         commands.sites().filter(site -> !site.code().name().equals("<init>")).forEach(site -> {
             Stream<Site> changed = site instanceof Call call && call.is(LocalRule.CHANGE)
                     ? commands.sources(call.receiver()).flatMap(this::throughGetter)
                     : Stream.of(site).filter(DerivedRule::isAssignment);
-            changed.flatMap(each -> Stream.ofNullable(commands.field(each)))
-                    .forEach(field -> changes.computeIfAbsent(field, none -> new ArrayList<>())
-                            .add(site));
+            commands.fields(changed).forEach(field -> changes.add(field, site));
         });
     }
 
-    /** Why a field of a value cannot be derived; null if it can, or is not marked. */
-    @Nullable String problemWith(Field field) {
-        if (!field.isAnnotationPresent(Derived.class)) {
-            return null;
+    /** Describes the fields of a value that are marked as derived, but cannot be. */
+    List<String> unfitFieldsOf(Class<?> value) {
+        List<String> unfit = new ArrayList<>();
+        for (Field field : value.getDeclaredFields()) {
+            if (!field.isAnnotationPresent(Derived.class)) {
+                continue;
+            }
+            if ((field.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0) {
+                unfit.add(WriteRule.nameOf(field) + " is final or static");
+            } else if (commands.assignments(field).stream()
+                    .filter(site -> site.code().name().equals("<init>"))
+                    .flatMap(site -> commands.sources(site.operand(0)))
+                    .anyMatch(initial -> !EMPTY.contains(initial.opcode()))) {
+                unfit.add(WriteRule.nameOf(field) + " has an initial value, which a restored object would lack");
+            }
         }
-        if ((field.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0) {
-            return "is final or static";
-        }
-        return commands.assignments(field).stream()
-                        .filter(site -> site.code().name().equals("<init>"))
-                        .flatMap(site -> commands.sources(site.operand(0)))
-                        .allMatch(value -> EMPTY.contains(value.opcode()))
-                ? null
-                : "has an initial value, which a restored object would lack";
+        return unfit;
     }
 
-    void check(Reach reach, Site read) {
+    /** @param inReach the findings of the commands or queries that run the instruction */
+    void check(Reach reach, Site read, Findings inReach) {
         Field field = reach.field(read);
         if (field == null || read.opcode() != Opcodes.GETFIELD || !field.isAnnotationPresent(Derived.class)) {
             return;
@@ -74,14 +75,14 @@ final class DerivedRule {
             return;
         }
         List<Site> computation = sitesRunBy(reach, read.code());
-        if (computation.stream()
-                .noneMatch(
-                        site -> isAssignment(site) && field.equals(reach.field(site)) && !isIncrement(reach, site))) {
-            findings.add(reach, Cause.DERIVED_EMPTY, read, WriteRule.nameOf(field));
+        List<Site> fills = computation.stream()
+                .filter(site -> isAssignment(site) && field.equals(reach.field(site)))
+                .toList();
+        if (fills.stream().allMatch(site -> isIncrement(reach, site))) {
+            inReach.add(Cause.DERIVED_EMPTY, read, WriteRule.nameOf(field));
             return;
         }
-        if (computation.stream()
-                        .filter(site -> isAssignment(site) && field.equals(reach.field(site)))
+        if (fills.stream()
                         .flatMap(site -> reach.sources(site.operand(0)))
                         .allMatch(value -> value.opcode() == Opcodes.ACONST_NULL)
                 && read.instruction().getNext() instanceof JumpInsnNode) {
@@ -89,10 +90,7 @@ final class DerivedRule {
             return;
         }
         Set<AbstractInsnNode> own = computation.stream().map(Site::instruction).collect(Collectors.toSet());
-        List<Field> used = computation.stream()
-                .flatMap(site -> Stream.ofNullable(reach.field(site)))
-                .distinct()
-                .toList();
+        List<Field> used = reach.fields(computation.stream()).distinct().toList();
         // A second derived field may be the flag that says whether the first is current.
         List<Site> resets = used.stream()
                 .filter(each -> each.isAnnotationPresent(Derived.class))
@@ -104,7 +102,7 @@ final class DerivedRule {
                 .filter(each -> !each.isAnnotationPresent(Derived.class))
                 .flatMap(this::changesOf)
                 .filter(change -> resetting.isEmpty() || (changesState(change) && isRunWithout(resetting, change)))
-                .forEach(change -> findings.add(commands, Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
+                .forEach(change -> findings.add(Cause.DERIVED_STALE, change, WriteRule.nameOf(field)));
     }
 
     private Stream<Site> throughGetter(Site source) {
@@ -115,8 +113,8 @@ final class DerivedRule {
 
     /** An object that the command has just created or received has no derived value yet. */
     private boolean changesState(Site change) {
-        return !new Ownership(
-                        commands, change instanceof Call call ? call.receiver() : change.operand(1), state::contains)
+
+        return !new Ownership(commands, change.receiver(), commands.state()::contains)
                 .roots()
                 .isEmpty();
     }
@@ -143,8 +141,7 @@ final class DerivedRule {
     }
 
     private static List<Site> sitesRunBy(Reach reach, Code method) {
-        return Walk.<Code>from(List.of(method), code -> code.calls().flatMap(call -> reach.targets(call).stream()))
-                .stream()
+        return Walk.stream(Stream.of(method), code -> code.calls().flatMap(call -> reach.targets(call).stream()))
                 .limit(MAX_METHODS)
                 .flatMap(code -> code.sites().stream())
                 .toList();

@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import java.lang.reflect.Field;
@@ -20,7 +19,7 @@ final class FieldStatements {
         List<AbstractInsnNode> found = new ArrayList<>();
         for (int at = 0; at < all.size(); at++) {
             Site site = all.get(at);
-            boolean assigns = site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC;
+            boolean assigns = site.isAssignment();
             // With only its owner on the stack, the field is the receiver of the call.
             if (uses(site.instruction(), field)
                     && (assigns

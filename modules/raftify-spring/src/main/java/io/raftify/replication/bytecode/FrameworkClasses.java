@@ -1,19 +1,15 @@
 package io.raftify.replication.bytecode;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
+import org.springframework.asm.Type;
 
 /**
  * Distinguishes the classes of Spring and of the platform from an application's. The prefix alone is not enough: Spring's samples
@@ -29,13 +25,14 @@ public final class FrameworkClasses {
     private static final Pattern ANNOTATION =
             Pattern.compile("Lio/raftify/\\w+/(Replicated" + "(Command|Query|State|Timer)|Leader(Effect|Only));");
 
-    private final Set<String> applicationNamespaces;
+    private final Pattern namespaces;
+    private final Set<String> ofApplication;
 
-    private FrameworkClasses(Stream<String> applicationClasses) {
-        this.applicationNamespaces = applicationClasses
-                .map(FrameworkClasses::namespace)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
+    /** @param namespaces matches the beginning of the name of a framework's class, up to its namespace */
+    FrameworkClasses(Pattern namespaces, Stream<Class<?>> application) {
+        this.namespaces = namespaces;
+        this.ofApplication =
+                application.map(type -> namespace(namespaces, type.getName())).collect(Collectors.toSet());
     }
 
     /** For the application that owns the bean's class and those of its supertypes that have raftify's annotations. */
@@ -44,36 +41,29 @@ public final class FrameworkClasses {
     }
 
     static FrameworkClasses forBeans(Collection<Class<?>> beans) {
-        return new FrameworkClasses(beans.stream()
-                .flatMap(bean -> BeanClasses.withSupertypes(bean)
-                        .filter(type ->
-                                type == bean || (namespace(type.getName()) != null && hasRaftifyAnnotations(type))))
-                .map(Class::getName));
+        Stream<Class<?>> annotated = beans.stream()
+                .flatMap(Classes::withSupertypes)
+                .filter(type -> NAMESPACE.matcher(type.getName()).lookingAt() && hasRaftifyAnnotations(type));
+        return new FrameworkClasses(NAMESPACE, Stream.concat(beans.stream(), annotated));
     }
 
     /** Takes a binary or an internal name. */
     public boolean contains(String className) {
-        String namespace = namespace(className.replace('/', '.'));
-        return namespace != null && !applicationNamespaces.contains(namespace);
+        String namespace = namespace(namespaces, className.replace('/', '.'));
+        return !namespace.isEmpty() && !ofApplication.contains(namespace);
     }
 
     /** Reads the class file, so it also works for a class whose members refer to missing classes. */
     public static boolean hasRaftifyAnnotations(Class<?> type) {
-        if (LibraryCode.contains(type)) {
-            return false;
-        }
-        try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            return in != null
-                    && ANNOTATION
-                            .matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
-                            .find();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("The class file of " + type.getName() + " cannot be read", unreadable);
-        }
+        return !LibraryCode.contains(type)
+                && ClassFiles.bytes(Type.getInternalName(type), type)
+                        .map(file -> new String(file, StandardCharsets.ISO_8859_1))
+                        .filter(ANNOTATION.asPredicate())
+                        .isPresent();
     }
 
-    private static @Nullable String namespace(String className) {
-        Matcher matcher = NAMESPACE.matcher(className);
-        return matcher.lookingAt() ? matcher.group() : null;
+    private static String namespace(Pattern namespaces, String className) {
+        Matcher matcher = namespaces.matcher(className);
+        return matcher.lookingAt() ? matcher.group() : "";
     }
 }

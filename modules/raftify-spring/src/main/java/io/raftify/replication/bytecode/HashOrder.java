@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The order of the elements of a hash table: which containers have it, which calls hand it on, and which make something of it
@@ -83,22 +82,14 @@ final class HashOrder {
         return TABLE.matcher(made).results().map(each -> "a " + each.group(1));
     }
 
-    /** Of which operands a value has its order; null if it is not made by a call. */
-    static @Nullable List<SourceValue> handedOn(Site site) {
-        if (!(site instanceof Call call)) {
-            return null;
-        }
+    /** The operands from which the result of a call has its order. */
+    static List<SourceValue> handedOn(Call call) {
         if (call.is(KOTLIN_VIEW)) {
             return call.passed();
+        } else if (call.is(OF_RECEIVER)) {
+            return List.of(call.receiver());
         }
-        return call.is(OF_RECEIVER)
-                ? List.of(call.receiver())
-                : call.is(OF_LAST)
-                        ? call.arguments()
-                                .subList(
-                                        call.arguments().size() - 1,
-                                        call.arguments().size())
-                        : List.of();
+        return call.is(OF_LAST) ? List.of(call.arguments().get(call.arguments().size() - 1)) : List.of();
     }
 
     /** The operands whose order a call makes visible, if they have one. */

@@ -9,7 +9,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -26,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 import org.springframework.util.ReflectionUtils;
 
 /** Extends a {@link CallGraph} by the existing objects in the fields that its code reads, such as injected beans. Not thread-safe. */
@@ -73,9 +74,9 @@ public final class HeldObjects {
     private final Deque<Held> pending = new ArrayDeque<>();
 
     /** Both by the class that declares the fields. */
-    private final Map<Class<?>, List<Object>> owners = new HashMap<>();
+    private final MultiValueMap<Class<?>, Object> owners = new LinkedMultiValueMap<>();
 
-    private final Map<Class<?>, List<Field>> entered = new HashMap<>();
+    private final MultiValueMap<Class<?>, Field> entered = new LinkedMultiValueMap<>();
 
     public HeldObjects(ClassFiles files, Predicate<Class<?>> application, Guide guide) {
         this.application = application;
@@ -98,7 +99,7 @@ public final class HeldObjects {
     void addOwner(Object object) {
         if (owners.getOrDefault(object.getClass(), List.of()).size() < MAX_OBJECTS_PER_CLASS && seen.add(object)) {
             for (Class<?> level = object.getClass(); level != null; level = level.getSuperclass()) {
-                owners.computeIfAbsent(level, none -> new ArrayList<>()).add(object);
+                owners.add(level, object);
                 entered.getOrDefault(level, List.of())
                         .forEach(field -> add(new Access(field, false), valueOf(field, object)));
             }
@@ -152,8 +153,7 @@ public final class HeldObjects {
             return;
         }
         if (!Modifier.isStatic(field.getModifiers())) {
-            entered.computeIfAbsent(field.getDeclaringClass(), none -> new ArrayList<>())
-                    .add(field);
+            entered.add(field.getDeclaringClass(), field);
         } else if (isSafeToRead(field)) {
             statics.computeIfAbsent(field, unused -> valueOf(field, field.getDeclaringClass()));
         }
@@ -175,9 +175,8 @@ public final class HeldObjects {
                 || (!Modifier.isFinal(field.getModifiers())
                         && Modifier.isAbstract(field.getType().getModifiers())
                         && owner.getSuperclass() == Object.class
-                        && files.of(owner).methods.stream()
-                                .filter(method -> method.name.equals("<clinit>"))
-                                .flatMap(method -> Stream.of(method.instructions.toArray()))
+                        && Instructions.methods(files.of(owner), "<clinit>")
+                                .flatMap(Instructions::of)
                                 .noneMatch(instruction -> (instruction instanceof MethodInsnNode call
                                                 && !call.owner.startsWith("java/time/"))
                                         || (instruction instanceof FieldInsnNode read

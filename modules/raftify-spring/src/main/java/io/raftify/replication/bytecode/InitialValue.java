@@ -11,10 +11,12 @@ import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.replication.kotlin.KotlinTypes;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,7 @@ public enum InitialValue {
         try {
             InitialValue found = NOTHING;
             boolean read = false;
-            List<MethodNode> methods = runByConstructors(type, kotlin);
+            Set<MethodNode> methods = runByConstructors(type, kotlin);
             for (MethodNode method : methods) {
                 List<String> words = words(method);
                 read |= words.contains("get " + owner + "." + field.getName());
@@ -60,7 +62,9 @@ public enum InitialValue {
                                 && type == field.getDeclaringClass()
                                 && method.name.equals(CONSTRUCTOR)
                                 && isFirstStoreOfParameter(words, i);
-                        found = max(found, parameter ? ofParameter(methods, method, value.get(0)) : classify(value));
+                        InitialValue assigned =
+                                parameter ? ofParameter(methods, method, value.get(0)) : classify(value);
+                        found = Collections.max(List.of(found, assigned));
                     }
                 }
             }
@@ -109,33 +113,14 @@ public enum InitialValue {
     }
 
     /** The constructors, and the methods of the class and its superclasses that they call. */
-    private static List<MethodNode> runByConstructors(Class<?> type, boolean withParameters) {
-        InitializerCode code = new InitializerCode(type);
-        List<ClassNode> levels = new ArrayList<>();
-        for (Class<?> level = type;
-                level != null && !level.getName().startsWith("java.");
-                level = level.getSuperclass()) {
-            levels.add(code.classOf(Type.getInternalName(level)));
-        }
-        List<MethodNode> run = levels.stream()
-                .limit(1)
-                .flatMap(level -> level.methods.stream())
-                .filter(each -> each.name.equals(CONSTRUCTOR) && (withParameters || each.desc.equals("()V")))
-                .collect(Collectors.toCollection(ArrayList::new));
-        for (int i = 0; i < run.size(); i++) {
-            for (AbstractInsnNode instruction : run.get(i).instructions) {
-                if (instruction instanceof MethodInsnNode call
-                        && levels.stream().anyMatch(level -> level.name.equals(call.owner))) {
-                    levels.stream()
-                            .filter(level -> level.name.equals(call.owner) || !call.name.equals(CONSTRUCTOR))
-                            .flatMap(level -> level.methods.stream())
-                            .filter(each ->
-                                    each.name.equals(call.name) && each.desc.equals(call.desc) && !run.contains(each))
-                            .forEach(run::add);
-                }
-            }
-        }
-        return run;
+    private static Set<MethodNode> runByConstructors(Class<?> type, boolean withParameters) {
+        List<ClassNode> levels = Classes.hierarchy(type)
+                .takeWhile(level -> !level.getName().startsWith("java."))
+                .map(ClassFiles::withoutLines)
+                .toList();
+        String constructor = withParameters ? CONSTRUCTOR : CONSTRUCTOR + "()V";
+        Stream<MethodNode> roots = levels.stream().limit(1).flatMap(own -> Instructions.methods(own, constructor));
+        return Walk.from(roots.toList(), method -> Instructions.calledBy(method, levels));
     }
 
     /** A later store of the same parameter initializes a property in the class body. */
@@ -150,7 +135,7 @@ public enum InitialValue {
     }
 
     /** A synthetic constructor with bit masks after the same parameters stores each default in its parameter. */
-    private static InitialValue ofParameter(List<MethodNode> methods, MethodNode constructor, String load) {
+    private static InitialValue ofParameter(Set<MethodNode> methods, MethodNode constructor, String load) {
         String descriptor = Pattern.quote(constructor.desc.replace(")V", ""))
                 + "I+Lkotlin/jvm/internal/DefaultConstructorMarker;\\)V";
         for (MethodNode method : methods) {
@@ -171,10 +156,6 @@ public enum InitialValue {
             return NOTHING;
         }
         return EMPTY.matcher(text).matches() ? NOT_NULL : OTHER;
-    }
-
-    private static InitialValue max(InitialValue one, InitialValue other) {
-        return one.compareTo(other) >= 0 ? one : other;
     }
 
     private static List<String> words(MethodNode method) {

@@ -1,14 +1,10 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
-import io.raftify.asm.tree.InvokeDynamicInsnNode;
-import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,18 +31,12 @@ final class InitializerCode {
     private static final Pattern STATEFUL =
             Pattern.compile("java/util/concurrent/atomic/|kotlin/random/Random(\\$Default)? |kotlin/Lazy ");
 
-    private static final List<Cause> CLOCK_OR_CHANCE = List.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
-
     private final Class<?> type;
     private final boolean certainOnly;
     private final Map<String, ClassNode> classes = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Deque<AbstractInsnNode> pending = new ArrayDeque<>();
     private @Nullable String found;
-
-    InitializerCode(Class<?> type) {
-        this(type, false);
-    }
 
     /** @param certainOnly whether only clocks and random values count, and not code that is merely unknown or risky */
     InitializerCode(Class<?> type, boolean certainOnly) {
@@ -56,7 +46,7 @@ final class InitializerCode {
 
     /** Without labels. */
     static List<AbstractInsnNode> instructions(MethodNode method) {
-        return Stream.of(method.instructions.toArray())
+        return Instructions.of(method)
                 .filter(each -> each.getOpcode() > Opcodes.NOP)
                 .toList();
     }
@@ -67,7 +57,7 @@ final class InitializerCode {
         int start = 0;
         for (int i = 0; i < body.size(); i++) {
             if (body.get(i) instanceof FieldInsnNode store
-                    && (store.getOpcode() == Opcodes.PUTFIELD || store.getOpcode() == Opcodes.PUTSTATIC)
+                    && Instructions.isAssignment(store)
                     && store.owner.equals(owner)) {
                 if (store.name.equals(field)) {
                     statements.add(body.subList(start, i + 1));
@@ -79,15 +69,7 @@ final class InitializerCode {
     }
 
     ClassNode classOf(String name) {
-        return classes.computeIfAbsent(name, this::read);
-    }
-
-    private ClassNode read(String name) {
-        try {
-            return ClassFiles.withoutLines(name, type);
-        } catch (IOException | IllegalArgumentException unreadable) {
-            throw new UnknownReachException(name.replace('/', '.') + " has no readable class file");
-        }
+        return classes.computeIfAbsent(name, unused -> ClassFiles.withoutLines(name, type));
     }
 
     void add(List<AbstractInsnNode> instructions) {
@@ -106,17 +88,11 @@ final class InitializerCode {
     }
 
     private void visit(AbstractInsnNode instruction) {
-        if (instruction instanceof MethodInsnNode call) {
-            call(call.owner, call.name, call.desc);
-        } else if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
+        if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
             read(field);
-        } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
-            for (Object argument : lambda.bsmArgs) {
-                if (argument instanceof Handle target) {
-                    call(target.getOwner(), target.getName(), target.getDesc());
-                }
-            }
         }
+        Instructions.targets(instruction)
+                .forEach(target -> call(target.getOwner(), target.getName(), target.getDesc()));
     }
 
     private void call(String owner, String name, String descriptor) {
@@ -125,17 +101,15 @@ final class InitializerCode {
             return;
         }
         if (mayDiffer(key)) {
-            found = simpleName(owner) + (name.equals("<init>") ? "" : "." + name) + "()";
+            found = Classes.simpleName(owner) + (name.equals("<init>") ? "" : "." + name) + "()";
         } else if (!PLATFORM.matcher(owner).lookingAt()) {
             ClassNode node = classOf(owner);
-            MethodNode method = node.methods.stream()
-                    .filter(each -> each.name.equals(name) && each.desc.equals(descriptor))
-                    .findFirst()
-                    .orElse(null);
+            MethodNode method =
+                    Instructions.methods(node, name + descriptor).findFirst().orElse(null);
             if (method == null) {
                 call(node.superName, name, descriptor);
             } else if (method.instructions.size() == 0 && !certainOnly) {
-                found = simpleName(owner) + "." + name + "(), whose implementation is unknown";
+                found = Classes.simpleName(owner) + "." + name + "(), whose implementation is unknown";
             } else {
                 add(instructions(method));
             }
@@ -144,7 +118,7 @@ final class InitializerCode {
 
     private boolean mayDiffer(String call) {
         return certainOnly
-                ? CLOCK_OR_CHANCE.stream().anyMatch(cause -> cause.has(call))
+                ? Cause.isClockOrChance(call)
                 : STATEFUL.matcher(call).lookingAt()
                         || Stream.of(Cause.values()).anyMatch(cause -> cause.has(call));
     }
@@ -157,16 +131,11 @@ final class InitializerCode {
             if (!certainOnly
                     && owner.fields.stream()
                             .anyMatch(each -> each.name.equals(field.name) && (each.access & Opcodes.ACC_FINAL) == 0)) {
-                found = "the variable " + simpleName(field.owner) + "." + field.name;
+                found = "the variable " + Classes.simpleName(field.owner) + "." + field.name;
             }
-            owner.methods.stream()
-                    .filter(method -> method.name.equals("<clinit>"))
+            Instructions.methods(owner, "<clinit>")
                     .flatMap(method -> assignments(instructions(method), field.owner, field.name).stream())
                     .forEach(this::add);
         }
-    }
-
-    private static String simpleName(String internalName) {
-        return internalName.substring(internalName.lastIndexOf('/') + 1).replace('$', '.');
     }
 }

@@ -1,12 +1,13 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.LdcInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
-import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Signature;
@@ -14,7 +15,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.text.DateFormat;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Value;
@@ -34,32 +31,6 @@ import org.springframework.beans.factory.annotation.Value;
 /** A command may depend only on the state, its arguments and its context. */
 @NullMarked
 final class InputRule {
-
-    /** Calls of libraries that {@link Cause} does not list. They never fail a start with {@code check=fail}. */
-    private static final Map<Cause, Pattern> FURTHER_CALLS = new EnumMap<>(
-            Map.of(
-                    Cause.CLOCK,
-                    Pattern.compile(
-                            "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
-                    Cause.RANDOM,
-                    Pattern.compile(
-                            "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
-                    Cause.UUID,
-                    Pattern.compile("com/fasterxml/uuid/\\S+ generate\\(\\)"),
-                    Cause.IO,
-                    Pattern.compile(
-                            "(?!\\S+Exception )(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
-                    Cause.EVENT,
-                    Pattern.compile("org/springframework/context/event/ApplicationEventMulticaster multicast"),
-                    Cause.REFLECTION,
-                    Pattern.compile(
-                            "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call"
-                                    + "|org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)"),
-                    Cause.THREAD_VALUE,
-                    Pattern.compile("org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
-                    Cause.CACHE,
-                    Pattern.compile(
-                            "(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)")));
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
@@ -77,29 +48,17 @@ final class InputRule {
     private static final Pattern TAKES_A_MESSAGE = Pattern.compile("\\S+(Exception|Error) <init>|\\S+/(Log|Logger) ");
 
     private final Reach reach;
-    private final Application application;
-    private final ApplicationCode code;
-    private final StateFields state;
     private final Findings findings;
     private final Settings settings;
     private final OwnCode own;
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
 
-    InputRule(
-            Reach reach,
-            Application application,
-            ApplicationCode code,
-            StateFields state,
-            Settings settings,
-            Findings findings) {
+    InputRule(Reach reach, Settings settings, Findings findings) {
         this.reach = reach;
-        this.application = application;
-        this.code = code;
-        this.state = state;
         this.findings = findings;
         this.settings = settings;
-        this.own = new OwnCode(reach, state);
+        this.own = findings.own();
     }
 
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
@@ -120,17 +79,15 @@ final class InputRule {
             checkThreadLocal(call);
             checkKotlinGenerator(call);
             if (call.is(USES_DATE_FORMAT) && !isOnlyAMessage(call) && hasDefaultZone(call)) {
-                findings.add(reach, Cause.DEFAULT_ZONE, call, call.describe());
+                findings.add(Cause.DEFAULT_ZONE, call, call.describe());
             }
             if (isInAccessOrder(call)) {
-                findings.add(reach, Cause.ACCESS_ORDER, call, call.describe());
+                findings.add(Cause.ACCESS_ORDER, call, call.describe());
             }
             settings.copierOf(call)
-                    .ifPresent(copier -> findings.add(reach, Cause.COPIED_SETTING, call, "a variable of a lambda"));
+                    .ifPresent(copier -> findings.add(Cause.COPIED_SETTING, call, "a variable of a lambda"));
             HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
-        } else if (field != null
-                && !state.contains(field)
-                && (site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC)) {
+        } else if (field != null && !reach.state().contains(field) && !site.isAssignment()) {
             checkRead(site, field);
             checkInitialMap(site, field);
         }
@@ -145,10 +102,10 @@ final class InputRule {
             return;
         }
         boolean basic = keysOf(signature).anyMatch(cause::has)
-                && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(state::isOfABean))
+                && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(reach.state()::isOfABean))
                 && own.contains(call);
         if (!printsToConsole(call)) {
-            findings.add(reach, cause, call, call.describe(), basic);
+            findings.add(cause, call, call.describe(), basic);
         }
         if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
             external.add(call);
@@ -171,74 +128,56 @@ final class InputRule {
                 || !reach.bodies(call).isEmpty()) {
             return;
         }
-        Type[] types = Type.getArgumentTypes(call.descriptor());
+
         boolean outlivesTheCommand = Stream.concat(
                         Stream.of(call.receiver()).filter(unused -> call.owner().startsWith(KOTLIN_RANDOM)),
-                        IntStream.range(0, types.length)
-                                .filter(i -> types[i].getInternalName().equals(KOTLIN_RANDOM))
-                                .mapToObj(call.passed()::get))
-                .flatMap(generator -> Trace.origins(
-                        reach,
-                        generator,
-                        site -> site instanceof Call lazy && lazy.owner().equals("kotlin/Lazy")
-                                ? lazy.arguments()
-                                : null)
-                        .stream())
+                        call.passedAs(KOTLIN_RANDOM::equals))
+                .flatMap(generator ->
+                        new Trace(reach, generator).origins(lazy -> lazy.owner().equals("kotlin/Lazy")).stream())
                 .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC
                         || Stream.ofNullable(reach.field(origin)).anyMatch(reach::isLongLived));
         if (outlivesTheCommand && !LoggedValues.isOnlyLogged(reach, call)) {
-            findings.add(reach, Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
+            findings.add(Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
         }
     }
 
     /** The constructor of an entity may have run before any command. */
     private void checkInitialMap(Site read, Field field) {
         if (Map.class.isAssignableFrom(field.getType())
-                && reach.assignments(field).stream()
-                        .filter(reach::isOutside)
-                        .anyMatch(assignment -> assignment
-                                .code()
-                                .calls()
-                                .anyMatch(call -> isInAccessOrder(call)
-                                        && call.receiver().insns.equals(assignment.operand(0).insns)))) {
-            findings.add(reach, Cause.ACCESS_ORDER, read, WriteRule.nameOf(field));
+                && settings.initialValues(field)
+                        .flatMap(reach::sources)
+                        .flatMap(Site::callsOnResult)
+                        .anyMatch(this::isInAccessOrder)) {
+            findings.add(Cause.ACCESS_ORDER, read, WriteRule.nameOf(field));
         }
     }
 
     /** The caller's value, such as its user or tenant, does not reach the thread that applies the command. */
     private void checkThreadLocal(Call call) {
         threadLocalsOf(call, "get")
-                .filter(field -> reach.assignments(field).stream()
-                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
+                .filter(field -> reach.assignedValues(field)
                         .anyMatch(value -> value.instruction() instanceof TypeInsnNode created
                                 && created.desc.endsWith("ThreadLocal")))
-                .filter(field -> reach.sites()
-                        .flatMap(site -> threadLocalsOf(site, "set"))
+                .filter(field -> reach.calls()
+                        .flatMap(other -> threadLocalsOf(other, "set"))
                         .noneMatch(field::equals))
-                .forEach(field ->
-                        findings.add(reach, Cause.THREAD_VALUE, call, "the thread local " + WriteRule.nameOf(field)));
+                .forEach(
+                        field -> findings.add(Cause.THREAD_VALUE, call, "the thread local " + WriteRule.nameOf(field)));
     }
 
-    private Stream<Field> threadLocalsOf(Site site, String method) {
-        return site instanceof Call call
-                        && call.owner().endsWith("ThreadLocal")
-                        && call.name().equals(method)
+    private Stream<Field> threadLocalsOf(Call call, String method) {
+        return call.owner().endsWith("ThreadLocal") && call.name().equals(method)
                 ? fieldsBehind(call.receiver())
                 : Stream.empty();
     }
 
     /** Whether the code that a date format passes through creates one, and never sets a zone. */
     private boolean hasDefaultZone(Call use) {
-        List<Site> origins = Trace.origins(
-                reach, use.receiver(), site -> site instanceof Call call ? List.of(call.receiver()) : null);
+        List<Site> origins = new Trace(reach, use.receiver()).origins(call -> !call.isStatic());
+        Stream<String> inClasses =
+                origins.stream().map(site -> site.code().owner()).distinct().flatMap(InputRule::dateFormatCalls);
         List<String> called = Stream.concat(
-                        origins.stream()
-                                .map(site -> site.code().owner())
-                                .distinct()
-                                .flatMap(owner -> dateFormatCalls(owner.methods.stream())),
-                        origins.stream()
-                                .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
-                                .flatMap(this::callsBeforeInjection))
+                        inClasses, reach.fields(origins.stream()).flatMap(this::callsBeforeInjection))
                 .toList();
         return createsFormat(called) && !called.contains("setTimeZone") && !called.contains("setCalendar");
     }
@@ -247,27 +186,25 @@ final class InputRule {
     private Stream<String> callsBeforeInjection(Field field) {
         return reach.objects().valuesOf(field).stream()
                 .filter(DateFormat.class::isInstance)
-                .flatMap(format -> settings.suppliersOf(field, application.factoryMethodOf(format)))
+                .flatMap(format ->
+                        settings.suppliersOf(field, reach.application().factoryMethodOf(format)))
                 .flatMap(factory -> {
-                    List<MethodNode> all = factory.owner().methods;
-                    Set<String> run = Stream.concat(
-                                    Stream.of(factory.signature()),
-                                    factory.calls()
-                                            .filter(call -> call.owner().equals(factory.owner().name))
-                                            .map(call -> call.name() + call.descriptor()))
-                            .collect(Collectors.toSet());
-                    List<String> own = dateFormatCalls(
-                                    all.stream().filter(method -> run.contains(method.name + method.desc)))
+                    List<String> own = Stream.concat(Stream.of(factory), reach.helpersOf(factory))
+                            .filter(method -> !method.name().equals("<clinit>"))
+                            .flatMap(Code::calls)
+                            .filter(call -> call.owner().endsWith("DateFormat"))
+                            .map(Call::name)
                             .toList();
-                    return createsFormat(own) ? own.stream() : dateFormatCalls(all.stream());
+                    return createsFormat(own) ? own.stream() : dateFormatCalls(factory.owner());
                 });
     }
 
-    private static Stream<String> dateFormatCalls(Stream<MethodNode> methods) {
-        return methods.flatMap(method -> Stream.of(method.instructions.toArray()))
-                .flatMap(each -> each instanceof MethodInsnNode call && call.owner.endsWith("DateFormat")
-                        ? Stream.of(call.name)
-                        : Stream.empty());
+    private static Stream<String> dateFormatCalls(ClassNode owner) {
+        return owner.methods.stream()
+                .flatMap(Instructions::of)
+                .flatMap(Instructions::targets)
+                .filter(target -> target.getOwner().endsWith("DateFormat"))
+                .map(Handle::getName);
     }
 
     private static boolean createsFormat(List<String> called) {
@@ -283,7 +220,8 @@ final class InputRule {
     /** A validator that the code calls itself has this member's clock. */
     private void checkValidation(Call call) {
         if (call.owner().equals("jakarta/validation/Validator") && call.name().startsWith("validate")) {
-            state.valueClasses()
+            reach.state()
+                    .valueClasses()
                     .flatMap(type -> Stream.of(type.getDeclaredFields()))
                     .filter(field -> Stream.of(field.getAnnotations())
                             .anyMatch(constraint -> constraint
@@ -292,23 +230,20 @@ final class InputRule {
                                     .matches("jakarta\\.validation\\.constraints\\.(Future|Past).*")))
                     .findFirst()
                     .ifPresent(field -> findings.add(
-                            reach,
-                            Cause.CLOCK,
-                            call,
-                            call.describe() + ", for the constraint on " + WriteRule.nameOf(field)));
+                            Cause.CLOCK, call, call.describe() + ", for the constraint on " + WriteRule.nameOf(field)));
         }
     }
 
     private Optional<Cause> causeOf(Signature call) {
         Class<?> owner = call.owner();
         return keysOf(call)
-                .flatMap(InputRule::causesOf)
+                .flatMap(Cause::of)
                 .findFirst()
                 .or(() -> Optional.of(Cause.GENERATED)
                         .filter(unused -> owner.isInterface()
-                                && code.contains(owner)
+                                && reach.applicationCode().contains(owner)
                                 && reach.objects().graph().successors(call).isEmpty()
-                                && application.beansOf(owner).stream()
+                                && reach.application().beansOf(owner).stream()
                                         .anyMatch(bean -> bean instanceof Class<?> product
                                                 ? product.isInterface()
                                                 : Proxy.isProxyClass(bean.getClass()))));
@@ -321,25 +256,20 @@ final class InputRule {
     private Stream<String> keysOf(Signature call) {
         Stream<Class<?>> declaring = call.name().equals("<init>")
                 ? Stream.empty()
-                : BeanClasses.withSupertypes(call.owner())
-                        .filter(type -> CallGraph.declares(type, call.name() + call.descriptor()));
-        return Stream.concat(Stream.of(call.owner()), declaring.flatMap(BeanClasses::withSupertypes))
+                : Classes.withSupertypes(call.owner())
+                        .filter(type -> Classes.declaresInstanceMethod(type, call.name() + call.descriptor()));
+        return Stream.concat(Stream.of(call.owner()), declaring.flatMap(Classes::withSupertypes))
                 .distinct()
-                .filter(type -> !code.contains(type))
+                .filter(type -> !reach.applicationCode().contains(type))
                 .map(type -> Type.getInternalName(type) + " " + call.name() + call.descriptor());
-    }
-
-    private static Stream<Cause> causesOf(String key) {
-        return Stream.of(Cause.values())
-                .filter(cause -> cause.has(key)
-                        || (FURTHER_CALLS.containsKey(cause)
-                                && FURTHER_CALLS.get(cause).matcher(key).lookingAt()));
     }
 
     private boolean isHarmless(Cause cause, Call call) {
         if (call.owner().equals("io/raftify/node/ClusterClock")
                 || (cause == Cause.IO && isImplemented(call))
-                || (code.contains(Objects.requireNonNull(reach.signature(call)).owner())
+                || (reach.applicationCode()
+                                .contains(Objects.requireNonNull(reach.signature(call))
+                                        .owner())
                         && !reach.bodies(call).isEmpty())) {
             return true;
         }
@@ -369,24 +299,19 @@ final class InputRule {
     private boolean isImplemented(Call call) {
         return !reach.bodies(call).isEmpty()
                 && fieldsBehind(call.receiver())
-                        .allMatch(field ->
-                                reach.holdsOnly(field, bean -> code.contains(AopProxyUtils.ultimateTargetClass(bean))));
+                        .allMatch(field -> reach.holdsOnly(
+                                field,
+                                bean -> reach.applicationCode().contains(AopProxyUtils.ultimateTargetClass(bean))));
     }
 
     /** The code of the application's own clock is checked like any other. */
     private boolean isReplicatedClock(Object clock) {
-        return application.isClusterTime(clock) || code.contains(clock.getClass());
+        return reach.application().isClusterTime(clock)
+                || reach.applicationCode().contains(clock.getClass());
     }
 
     private Stream<Field> fieldsBehind(SourceValue value) {
-        return Trace.origins(
-                        reach,
-                        value,
-                        site -> site instanceof Call call && call.name().matches("withZone|offset|tick")
-                                ? call.arguments().stream().limit(1).toList()
-                                : null)
-                .stream()
-                .flatMap(origin -> Stream.ofNullable(reach.field(origin)));
+        return Trace.fields(reach, value, call -> call.name().matches("withZone|offset|tick"));
     }
 
     /** Members do not compare log lines or the messages of exceptions. */
@@ -404,35 +329,31 @@ final class InputRule {
 
             return;
         }
-        List<Site> origins = Trace.origins(reach, seen, this::orderOf);
+        List<Site> nearby = own.originsOfOrder(call, seen);
+        List<Site> origins = new ArrayList<>(new Trace(reach, seen).originsBy(this::orderOf));
+        origins.addAll(nearby);
         for (Site creation : origins) {
             String table = HashOrder.madeBy(creation).findFirst().orElse(null);
-            if (table == null) {
-                continue;
+            if (table != null) {
+                String field = reach.fields(origins.stream())
+                        .map(each -> "'" + each.getName() + "', ")
+                        .findFirst()
+                        .orElse("");
+                boolean basic = own.contains(call)
+                        && (nearby.contains(creation)
+                                || own.contains(creation)
+                                || reach.state().isOfABeanOrValue(creation.code()));
+                findings.add(Cause.ORDER, call, field + table + ", by " + call.describe(), basic);
+                return;
             }
-            String field = origins.stream()
-                    .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
-                    .map(each -> "'" + each.getName() + "', ")
-                    .findFirst()
-                    .orElse("");
-            boolean madeNearby =
-                    own.contains(creation) || state.isOfABean(creation.code()) || state.isOfAValue(creation.code());
-            findings.add(
-                    reach,
-                    Cause.ORDER,
-                    call,
-                    field + table + ", by " + call.describe(),
-                    madeNearby && own.contains(call));
-            return;
         }
     }
 
     /** The values from which an instruction takes its order. A lambda's result counts, as in {@code computeIfAbsent}. */
-    private @Nullable List<SourceValue> orderOf(Site site) {
-        if (!(site instanceof Call lambda && lambda.isLater() && own.contains(lambda))) {
-            return HashOrder.handedOn(site);
-        }
-        return reach.targets(lambda).stream().flatMap(Code::results).toList();
+    private List<SourceValue> orderOf(Call call) {
+        return call.isLater() && own.contains(call)
+                ? reach.targets(call).stream().flatMap(Code::results).toList()
+                : HashOrder.handedOn(call);
     }
 
     /** Whether the first use of a copy sorts it in natural order. A comparator often has ties, which keep the order of the table. */
@@ -454,29 +375,28 @@ final class InputRule {
         }
         // A meter may have a property in its name, and gives a command nothing.
         Optional<Code> copier = settings.copierOf(field)
-                .filter(unused -> !state.isStreamed(field)
-                        && (code.contains(field.getType()) || field.getType().getClassLoader() == null));
+                .filter(unused -> !reach.state().isStreamed(field)
+                        && (reach.applicationCode().contains(field.getType())
+                                || field.getType().getClassLoader() == null));
         if (settings.isProperty(field)) {
-            boolean basic = field.isAnnotationPresent(Value.class) && state.isOfABean(field) && own.contains(read);
-            findings.add(reach, Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
+            boolean basic =
+                    field.isAnnotationPresent(Value.class) && reach.state().isOfABean(field) && own.contains(read);
+            findings.add(Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
         } else if (copier.isPresent()) {
             findings.add(
-                    reach,
                     Cause.COPIED_SETTING,
                     read,
                     WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false));
-        } else if (BeanUtils.isSimpleValueType(field.getType()) && !state.isStreamed(field)) {
-            reach.assignments(field).stream()
-                    .filter(reach::isOutside)
-                    .flatMap(assignment -> Trace.origins(
-                            reach, assignment.operand(0), site -> site instanceof Call call ? call.arguments() : null)
-                            .stream())
+        } else if (BeanUtils.isSimpleValueType(field.getType())
+                && !reach.state().isStreamed(field)) {
+            settings.initialValues(field)
+                    .flatMap(value -> new Trace(reach, value).originsBy(Call::arguments).stream())
                     .filter(Call.class::isInstance)
                     .map(Call.class::cast)
                     .filter(call -> !call.is(FORMATS) && !call.is(OF_SOURCE))
-                    .forEach(call -> causesOf(call.key())
+                    .forEach(call -> Cause.of(call.key())
                             .forEach(cause -> findings.add(
-                                    reach, cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));
+                                    cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));
         }
     }
 }

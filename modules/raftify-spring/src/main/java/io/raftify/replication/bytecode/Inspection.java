@@ -46,7 +46,9 @@ public record Inspection(
         ClassFiles open = files.open();
         return open.inspection(beanClass, () -> {
             try {
-                return of(new Program(open, beanClass, ownForm));
+                Program program = new Program(open, beanClass, ownForm);
+                open.add(program);
+                return of(program);
             } catch (RuntimeException | LinkageError unreadable) {
                 return new Inspection(
                         List.of(), List.of(), Set.of(), Set.of(), null, String.valueOf(unreadable.getMessage()));
@@ -57,7 +59,7 @@ public record Inspection(
     private static Inspection of(Program program) {
         List<Entry> entries = Entry.of(program);
         Report report = new Report(program, entries);
-        LocalRule local = new LocalRule(program, report);
+        LocalRule local = new LocalRule(program, program.classes(), report);
         KotlinRule kotlin = new KotlinRule(program, report);
         for (Code code : List.copyOf(program.codes())) {
             code.sites().forEach(local::look);

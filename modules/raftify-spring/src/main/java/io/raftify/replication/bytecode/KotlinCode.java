@@ -38,7 +38,7 @@ final class KotlinCode {
 
     /** Kotlin's other constructors, such as those for default arguments, delegate to it. */
     static boolean isPrimaryConstructor(ClassNode type, MethodNode constructor) {
-        return Stream.of(constructor.instructions.toArray())
+        return Instructions.of(constructor)
                 .noneMatch(each -> each instanceof MethodInsnNode call
                         && call.name.equals("<init>")
                         && call.owner.equals(type.name));

@@ -3,6 +3,7 @@ package io.raftify.replication.bytecode;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.IntInsnNode;
 import io.raftify.asm.tree.JumpInsnNode;
@@ -15,7 +16,6 @@ import io.raftify.replication.kotlin.KotlinTypes.Parameter;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +48,7 @@ public final class KotlinInitializer {
     private @Nullable Object constant;
 
     private KotlinInitializer(Class<?> type) {
-        this.code = new InitializerCode(type);
+        this.code = new InitializerCode(type, false);
     }
 
     /** Throws {@link UnknownReachException} if a class file cannot be read. */
@@ -72,7 +72,7 @@ public final class KotlinInitializer {
 
     /** Whether all that the constructor without parameters runs is known to be the same on every member. */
     public static boolean hasDeterministicConstructor(Class<?> type) {
-        InitializerCode all = new InitializerCode(type);
+        InitializerCode all = new InitializerCode(type, false);
         all.add(List.of(new MethodInsnNode(Opcodes.INVOKESPECIAL, Type.getInternalName(type), CONSTRUCTOR, "()V")));
         try {
             return all.nondeterminism() == null;
@@ -83,12 +83,9 @@ public final class KotlinInitializer {
 
     /** Whether the class file marks the field as never null, as Kotlin does for a property that is not private. */
     public static boolean isMarkedNotNull(Field field) {
-        Class<?> owner = field.getDeclaringClass();
-        return new InitializerCode(owner)
-                .classOf(Type.getInternalName(owner)).fields.stream()
-                        .anyMatch(each -> each.name.equals(field.getName())
-                                && BeanClasses.isAnnotated(
-                                        each.invisibleAnnotations, "Lorg/jetbrains/annotations/NotNull;"));
+        return ClassFiles.withoutLines(field.getDeclaringClass()).fields.stream()
+                .anyMatch(each -> each.name.equals(field.getName())
+                        && BeanClasses.isAnnotated(each.invisibleAnnotations, "Lorg/jetbrains/annotations/NotNull;"));
     }
 
     /** Whether the property is a constructor parameter without a default. */
@@ -132,7 +129,7 @@ public final class KotlinInitializer {
                 assignments++;
                 expression = statement.subList(1, statement.size() - 1);
             }
-            if (callsSetter(owner, body, field.getName(), new HashSet<>())) {
+            if (callsSetter(constructor, field)) {
                 dependencies.add(THIS);
             }
         }
@@ -151,20 +148,13 @@ public final class KotlinInitializer {
         constant = plain && expression.size() == 1 ? literal(expression.get(0)) : null;
     }
 
-    /** Whether the code calls a function of the class that sets the property, directly or through others. */
-    private boolean callsSetter(Class<?> owner, List<AbstractInsnNode> body, String field, Set<MethodNode> seen) {
-        String name = Type.getInternalName(owner);
-        return code.classOf(name).methods.stream()
-                .filter(method -> !method.name.equals(CONSTRUCTOR)
-                        && body.stream()
-                                .anyMatch(each -> each instanceof MethodInsnNode call
-                                        && call.owner.equals(name)
-                                        && (call.name + call.desc).equals(method.name + method.desc))
-                        && seen.add(method))
-                .map(InitializerCode::instructions)
-                .anyMatch(called ->
-                        !InitializerCode.assignments(called, name, field).isEmpty()
-                                || callsSetter(owner, called, field, seen));
+    /** Whether the constructor calls a function of the class that sets the property, directly or through others. */
+    private boolean callsSetter(MethodNode constructor, Field field) {
+        List<ClassNode> owner = List.of(code.classOf(Type.getInternalName(field.getDeclaringClass())));
+        Set<MethodNode> run = Walk.from(
+                List.of(constructor),
+                caller -> Instructions.calledBy(caller, owner).filter(each -> !each.name.equals(CONSTRUCTOR)));
+        return run.stream().skip(1).flatMap(Instructions::of).anyMatch(each -> Instructions.assigns(each, field));
     }
 
     /** A subclass may pass a value of its own, or a parameter with a default of its own. */
@@ -187,9 +177,8 @@ public final class KotlinInitializer {
 
     /** Those that do not delegate to another constructor of their class. */
     private List<MethodNode> initializingConstructors(Class<?> type) {
-        return code.classOf(Type.getInternalName(type)).methods.stream()
-                .filter(method ->
-                        method.name.equals(CONSTRUCTOR) && superCall(type, InitializerCode.instructions(method)) >= 0)
+        return Instructions.methods(code.classOf(Type.getInternalName(type)), CONSTRUCTOR)
+                .filter(method -> superCall(type, InitializerCode.instructions(method)) >= 0)
                 .toList();
     }
 
@@ -214,9 +203,9 @@ public final class KotlinInitializer {
         String wanted = descriptor + MARKER + ")V";
         int mask = slots(parameters).size() + 1 + parameter / Integer.SIZE;
         Integer bit = 1 << (parameter % Integer.SIZE);
-        List<AbstractInsnNode> body = code.classOf(Type.getInternalName(type)).methods.stream()
-                .filter(method -> method.name.equals(CONSTRUCTOR) && method.desc.equals(wanted))
-                .flatMap(method -> Stream.of(method.instructions.toArray()))
+        List<AbstractInsnNode> body = Instructions.methods(
+                        code.classOf(Type.getInternalName(type)), CONSTRUCTOR + wanted)
+                .flatMap(Instructions::of)
                 .toList();
         for (int i = 0; i + 3 < body.size(); i++) {
             if (body.get(i) instanceof VarInsnNode load

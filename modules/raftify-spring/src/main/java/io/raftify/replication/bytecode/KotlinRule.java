@@ -4,6 +4,7 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Entry.Kind;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The mistakes that only Kotlin code can make. */
-final class KotlinRule {
+record KotlinRule(Program program, Report report) {
 
     /** Calls that suspend or start a coroutine. The two constructors are inlined from {@code suspendCoroutine} and its like. */
     private static final Pattern WAIT = Pattern.compile("kotlinx/coroutines/\\S+ (launch|async|future|mono|produce|"
@@ -19,14 +20,6 @@ final class KotlinRule {
             + "|(kotlin/coroutines/SafeContinuation|kotlinx/coroutines/CancellableContinuationImpl) <init>");
 
     private static final Pattern LAZY = Pattern.compile("kotlin/LazyKt lazy");
-
-    private final Program program;
-    private final Report report;
-
-    KotlinRule(Program program, Report report) {
-        this.program = program;
-        this.report = report;
-    }
 
     void look(Site site) {
         if (!site.code().isKotlin()) {
@@ -63,11 +56,10 @@ final class KotlinRule {
     }
 
     private void checkLazy(Call call) {
-        List<Code> initializers = program.sources(
-                        call.passed().get(call.passed().size() - 1))
-                .flatMap(source -> Stream.ofNullable(source instanceof Call lambda ? program.target(lambda) : null))
-                .toList();
-        Walk.<Code>from(initializers, program::runBy).stream()
+        SourceValue last = call.passed().get(call.passed().size() - 1);
+        Stream<Code> initializers = program.sources(last)
+                .flatMap(source -> Stream.ofNullable(source instanceof Call lambda ? program.target(lambda) : null));
+        Walk.stream(initializers, program::runBy)
                 .flatMap(code -> program.ownFields(code.sites()))
                 .filter(BeanClasses::isState)
                 .forEach(field -> report.find(Set.of(Kind.INITIALISER), Cause.LAZY, call, field.name));

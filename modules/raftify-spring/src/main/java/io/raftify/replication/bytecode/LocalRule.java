@@ -1,7 +1,6 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
 import io.raftify.asm.tree.analysis.SourceValue;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * That a state field is assigned, or that the container in it is changed, is certain, and refused; what is done to something
  * inside it can be told from names alone, so that is a finding.
  */
-final class LocalRule {
+record LocalRule(Program program, BeanClasses classes, Report report) {
 
     static final Pattern CHANGE = Pattern.compile(
             "(java/(util/(?!stream/)|lang/StringBu)\\S+|io/raftify/replication/StoredMap) (accumulate|add|append"
@@ -48,16 +47,6 @@ final class LocalRule {
     /** They ask an object who it is, or look at it for the duration of the call. */
     private static final Pattern LOOK = Pattern.compile("\\S+ (equals|requireNonNull|notNull)");
 
-    private final Program program;
-    private final BeanClasses classes;
-    private final Report report;
-
-    LocalRule(Program program, Report report) {
-        this.program = program;
-        this.classes = program.classes();
-        this.report = report;
-    }
-
     void look(Site site) {
         if (site instanceof Call call) {
             Code target = program.target(call);
@@ -78,7 +67,7 @@ final class LocalRule {
             return;
         }
         FieldNode field = program.ownField(site);
-        if (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC) {
+        if (site.isAssignment()) {
             assigned(site, field);
         } else if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             changed(site, site.operand(2), true, "an element");
@@ -126,13 +115,8 @@ final class LocalRule {
 
     /** The bean behind its proxy, given to code that can call its commands and cannot be looked into. */
     private void handedOut(Call call, @Nullable Code target) {
-        Type[] types = Type.getArgumentTypes(call.descriptor());
-        for (int i = 0; target == null && i < types.length; i++) {
-            if (classes.hasMarks(types[i].getInternalName())
-                    && !call.is(LOOK)
-                    && program.isSelf(call.passed().get(i))) {
-                report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to " + call.describe());
-            }
+        if (target == null && !call.is(LOOK) && call.passedAs(classes::hasMarks).anyMatch(program::isSelf)) {
+            report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to " + call.describe());
         }
     }
 

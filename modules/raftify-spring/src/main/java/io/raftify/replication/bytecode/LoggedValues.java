@@ -1,13 +1,9 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.tree.AbstractInsnNode;
-import io.raftify.asm.tree.VarInsnNode;
-import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -52,24 +48,13 @@ final class LoggedValues {
     }
 
     private boolean resultIsOnlyLogged(Site site) {
-        return !followed.add(site.instruction()) || areOnlyLogged(site.code(), site.instruction()::equals);
-    }
-
-    private boolean areOnlyLogged(Code code, Predicate<AbstractInsnNode> isValue) {
-        for (Site user : code.sites()) {
-            List<SourceValue> operands = user instanceof Call call ? call.arguments() : user.operands();
-            for (int i = 0; i < operands.size(); i++) {
-                if (operands.get(i).insns.stream().anyMatch(isValue) && !isHarmless(user, i)) {
-                    return false;
-                }
-            }
-        }
-        return true;
+        return !followed.add(site.instruction())
+                || site.code().acceptsAllUses(site.instruction()::equals, this::isHarmless);
     }
 
     private boolean isHarmless(Site user, int operand) {
         if (user instanceof Call call) {
-            return isHarmless(call, operand);
+            return isHarmlessArgument(call, operand);
         }
         int opcode = user.opcode();
         if (opcode == Opcodes.AASTORE) {
@@ -90,7 +75,7 @@ final class LoggedValues {
         return opcode == Opcodes.CHECKCAST || (arithmetic && resultIsOnlyLogged(user));
     }
 
-    private boolean isHarmless(Call call, int argument) {
+    private boolean isHarmlessArgument(Call call, int argument) {
         if (call.isLater() && !call.owner().endsWith("StringConcatFactory")) {
             return false;
         }
@@ -113,6 +98,6 @@ final class LoggedValues {
 
     private boolean argumentIsOnlyLogged(Code method, int argument) {
         return !followed.add(List.of(method, argument))
-                || areOnlyLogged(method, source -> source instanceof VarInsnNode given && given.var == argument);
+                || method.acceptsAllUses(Code.argument(argument), this::isHarmless);
     }
 }

@@ -1,13 +1,18 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.bytecode.CallGraph.Body;
 import io.raftify.replication.bytecode.CallGraph.Signature;
-import java.lang.reflect.Modifier;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -18,57 +23,56 @@ import org.springframework.util.function.SingletonSupplier;
 final class OwnCode {
 
     private final Reach reach;
-    private final StateFields state;
 
     /** Most starts have no finding, and never ask. */
     private final SingletonSupplier<Set<Code>> methods = SingletonSupplier.of(this::find);
 
-    OwnCode(Reach reach, StateFields state) {
+    OwnCode(Reach reach) {
         this.reach = reach;
-        this.state = state;
     }
 
     boolean contains(Site site) {
         return methods.obtain().contains(site.code());
     }
 
+    /** Where the order of a value comes from within a bean's packages. Unlike a {@link Trace}, it also follows the calls of the bean's constructors. */
+    List<Site> originsOfOrder(Call user, SourceValue value) {
+        Function<Site, @Nullable List<SourceValue>> order =
+                site -> site instanceof Call call ? HashOrder.handedOn(call) : null;
+        return reach.files()
+                .programsWith(user.code())
+                .flatMap(program -> program.origins(value, order).stream())
+                .toList();
+    }
+
     private Set<Code> find() {
+        Map<Class<?>, List<Signature>> byBean =
+                reach.entries().stream().collect(Collectors.groupingBy(reach.state()::beanOf));
         Set<Code> found = new HashSet<>();
-        reach.entries().stream().collect(Collectors.groupingBy(state::beanOf)).forEach((bean, entries) -> {
+        byBean.forEach((bean, entries) -> {
             Set<String> packages =
-                    BeanClasses.withSupertypes(bean).map(Class::getPackageName).collect(Collectors.toSet());
-            Predicate<Class<?>> isNear = type -> packages.contains(type.getPackageName()) || state.isValue(type);
-            found.addAll(Walk.<Code>from(
-                    entries.stream().flatMap(reach::bodies).map(reach::code).toList(),
-                    method -> method.isReviewed()
-                            ? Stream.empty()
-                            : method.calls().flatMap(call -> runBy(call, bean, isNear))));
+                    Classes.withSupertypes(bean).map(Class::getPackageName).collect(Collectors.toSet());
+            Predicate<Class<?>> isNear = type ->
+                    packages.contains(type.getPackageName()) || reach.state().isValue(type);
+            Stream<Code> roots = entries.stream().flatMap(reach::bodies).map(reach::code);
+            Walk.stream(roots, method -> method.isReviewed() ? Stream.empty() : runBy(method, bean, isNear))
+                    .forEach(found::add);
         });
         return found;
     }
 
-    private Stream<Code> runBy(Call call, Class<?> bean, Predicate<Class<?>> isNear) {
-        Signature named = reach.signature(call);
-        if (named == null) {
-            return Stream.empty();
-        }
-        Class<?> owner = named.owner();
-        if (call.name().equals("<init>") && isNear.test(owner) && isCallback(owner, bean)) {
-            return Stream.concat(
-                    reach.targets(call).stream(),
-                    Stream.of(owner.getDeclaredMethods()).flatMap(reach::code));
-        }
-        return reach.bodies(named)
-                .filter(body -> isNear.test(body.owner())
-                        && (body.owner().isAssignableFrom(owner) || body.owner().isAssignableFrom(bean)))
-                .map(reach::code);
-    }
-
-    /** The methods of a bean's inner class run with the method that creates its object. */
-    private static boolean isCallback(Class<?> type, Class<?> bean) {
-        Class<?> outer = type.getEnclosingClass();
-        return outer != null
-                && outer.isAssignableFrom(bean)
-                && (type.isAnonymousClass() || !Modifier.isStatic(type.getModifiers()));
+    /** The bean's own {@link Program} adds the methods of its inner classes, and of other objects that are given the bean. */
+    private Stream<Code> runBy(Code method, Class<?> bean, Predicate<Class<?>> isNear) {
+        Stream<Body> called = method.calls()
+                .flatMap(call -> Stream.ofNullable(reach.signature(call)))
+                .flatMap(named -> reach.bodies(named)
+                        .filter(body -> body.owner().isAssignableFrom(named.owner())
+                                || body.owner().isAssignableFrom(bean)));
+        return Stream.concat(
+                called.filter(body -> isNear.test(body.owner())).map(reach::code),
+                reach.files()
+                        .programsWith(method)
+                        .flatMap(program -> program.runBy(method)
+                                .filter(each -> program.classes().isInOwnPackage(each.owner().name))));
     }
 }

@@ -54,7 +54,7 @@ final class Ownership {
     Ownership(Reach reach, SourceValue object, Predicate<Field> isRoot) {
         this.reach = reach;
         this.isRoot = isRoot;
-        this.trace = new Trace(reach, object, site -> false);
+        this.trace = new Trace(reach, object);
         for (Step step = trace.next(); step != null; step = trace.next()) {
             follow(step);
         }
@@ -167,26 +167,18 @@ final class Ownership {
             return;
         }
         indirect = true;
-        created.site()
-                .code()
-                .calls()
-                .filter(call -> call.receiver().insns.contains(created.site().instruction()))
-                .forEach(call -> {
-                    if (call.is(ADDS) && !call.passed().isEmpty()) {
-                        boolean all =
-                                call.name().equals("<init>") || call.name().endsWith("All");
-                        trace.add(
-                                call.passed().get(call.passed().size() - 1),
-                                all ? path : Trace.rest(path),
-                                created.calls());
-                    }
-                    reach.targets(call).stream()
-                            .flatMap(target -> target.sites().stream())
-                            .filter(site -> site.opcode() == Opcodes.PUTFIELD
-                                    && ((FieldInsnNode) site.instruction()).name.equals(path.get(0)))
-                            .forEach(assignment -> trace.add(
-                                    assignment.operand(0), Trace.rest(path), Trace.prepend(call, created.calls())));
-                });
+        created.site().callsOnResult().forEach(call -> {
+            if (call.is(ADDS) && !call.passed().isEmpty()) {
+                boolean all = call.name().equals("<init>") || call.name().endsWith("All");
+                trace.add(call.passed().get(call.passed().size() - 1), all ? path : Trace.rest(path), created.calls());
+            }
+            reach.targets(call).stream()
+                    .flatMap(target -> target.sites().stream())
+                    .filter(site -> site.opcode() == Opcodes.PUTFIELD
+                            && ((FieldInsnNode) site.instruction()).name.equals(path.get(0)))
+                    .forEach(assignment ->
+                            trace.add(assignment.operand(0), Trace.rest(path), Trace.prepend(call, created.calls())));
+        });
     }
 
     private static List<String> within(String part, List<String> path) {

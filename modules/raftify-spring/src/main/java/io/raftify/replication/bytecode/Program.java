@@ -11,7 +11,6 @@ import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -25,6 +24,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /**
  * The methods of the bean, their lambdas and inner classes, and what they call in classes of the same packages: who calls
@@ -44,8 +45,8 @@ final class Program {
     private final Deque<Code> waiting = new ArrayDeque<>();
     private final Map<Code, Set<Code>> successors = new HashMap<>();
     private final Map<Site, Code> targets = new HashMap<>();
-    private final Map<Code, List<Call>> callers = new HashMap<>();
-    private final Map<FieldNode, List<Site>> assignments = new HashMap<>();
+    private final MultiValueMap<Code, Call> callers = new LinkedMultiValueMap<>();
+    private final MultiValueMap<FieldNode, Site> assignments = new LinkedMultiValueMap<>();
 
     Program(ClassFiles files, Class<?> bean, Class<?> ownForm) {
         this.files = files;
@@ -58,22 +59,21 @@ final class Program {
 
     private void look(Site site) {
         if (site instanceof Call call) {
-            if (Stream.of(Type.getArgumentTypes(call.descriptor()))
-                    .anyMatch(each -> classes.hasMarks(each.getInternalName()))) {
+            if (call.passedAs(classes::hasMarks).findAny().isPresent()) {
                 classes.admit(call.owner());
             }
             Code target = resolve(call);
             if (target != null) {
                 targets.put(call, target);
-                callers.computeIfAbsent(target, none -> new ArrayList<>()).add(call);
+                callers.add(target, call);
             }
             calledBack(call);
         } else if (site.opcode() == Opcodes.GETSTATIC) {
             singletonMethods(site);
-        } else if (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC) {
+        } else if (site.isAssignment()) {
             FieldNode field = classes.field((FieldInsnNode) site.instruction());
             if (field != null) {
-                assignments.computeIfAbsent(field, none -> new ArrayList<>()).add(site);
+                assignments.add(field, site);
             }
         }
     }
@@ -93,7 +93,7 @@ final class Program {
         Code named = find(call.owner(), call.name() + call.descriptor());
         if (call.isVirtual()
                 && (named == null || !named.is(Opcodes.ACC_PRIVATE))
-                && classes.supertypes(Type.getInternalName(classes.bean())).contains(call.owner())) {
+                && classes.supertype(call.owner()) != null) {
             return run(call.name() + call.descriptor());
         }
         // A command or query of another bean has its own turn.
@@ -112,8 +112,7 @@ final class Program {
         return type == null
                 ? null
                 : Stream.concat(
-                                type.methods.stream()
-                                        .filter(each -> (each.name + each.desc).equals(signature))
+                                Instructions.methods(type, signature)
                                         // Kotlin adds such a bridge for a default method of an interface.
                                         .filter(each -> (each.access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_SYNTHETIC))
                                                 != Opcodes.ACC_BRIDGE)
@@ -175,9 +174,8 @@ final class Program {
     private List<Code> calledBack(Call call) {
         ClassNode type =
                 call.name().equals("<init>") && !classes.isOwn(call.owner()) ? classes.find(call.owner()) : null;
-        boolean hasBean = type != null
-                && Stream.of(Type.getArgumentTypes(call.descriptor()))
-                        .anyMatch(each -> classes.isOwn(each.getInternalName()));
+        boolean hasBean =
+                type != null && call.passedAs(classes::isOwn).findAny().isPresent();
         return type != null && (hasBean || KotlinCode.isAnonymous(type)) && !KotlinCode.isContinuation(type)
                 ? instanceMethods(type)
                 : List.of();
@@ -221,8 +219,7 @@ final class Program {
     private boolean isThis(Site site) {
         return classes.isOwn(site.code())
                 && !site.code().isStatic()
-                && site.instruction() instanceof VarInsnNode argument
-                && argument.var == 0;
+                && Code.argument(0).test(site.instruction());
     }
 
     private Stream<SourceValue> before(Site site, Function<Site, @Nullable List<SourceValue>> made) {
@@ -259,11 +256,9 @@ final class Program {
     @Nullable FieldNode ownField(Site site) {
         boolean own = site.instruction() instanceof FieldInsnNode field
                 && classes.isOwn(field.owner)
-                && switch (site.opcode()) {
-                    case Opcodes.GETFIELD -> isSelf(site.operand(0));
-                    case Opcodes.PUTFIELD -> isSelf(site.operand(1));
-                    default -> true;
-                };
+                && (site.opcode() == Opcodes.GETSTATIC
+                        || site.opcode() == Opcodes.PUTSTATIC
+                        || isSelf(site.receiver()));
         return own ? classes.field((FieldInsnNode) site.instruction()) : null;
     }
 

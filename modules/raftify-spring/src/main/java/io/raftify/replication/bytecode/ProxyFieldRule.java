@@ -8,15 +8,17 @@ import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.VarInsnNode;
-import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,18 +31,21 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the instructions that use a field of a bean's proxy. The proxy is an object of a subclass whose constructor never ran, so its
- * fields are null or zero. The start fails on these, so the rule reports only a receiver that is known to be a proxy.
+ * fields are null or zero. The start can fail on these, so the rule reports only a receiver that is known to be a proxy.
  */
 @NullMarked
 record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode code) {
 
     private static final Pattern LOOKS_UP_BEAN = Pattern.compile("org/springframework/\\S+ get(Object|Bean|If)");
+    private static final String CALLS = ".*/(PostConstruct|Inject|Autowired|Bean|Scheduled|\\w*(Mapping|Listener));";
+    private static final Pattern CALLBACK =
+            Pattern.compile("afterPropertiesSet\\(\\)V|run\\((\\[Ljava/lang/String|\\S+/ApplicationArguments);\\)V");
     private static final String INJECTS = "Lorg/springframework/\\S+/(Bean|Autowired);";
 
     /** The methods of all beans, such as controllers, that use a field or a final method of a replicated bean other than {@code this}. */
     List<Signature> suspects() {
-        Set<String> replicated = application.replicatedBeans().stream()
-                .flatMap(bean -> BeanClasses.withSupertypes(bean.type()))
+        Set<String> replicated = application.replicatedTypes().stream()
+                .flatMap(Classes::withSupertypes)
                 .map(Type::getInternalName)
                 .collect(Collectors.toSet());
         Set<String> notIntercepted = application.replicatedBeans().stream()
@@ -57,35 +62,58 @@ record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode
                 : each instanceof FieldInsnNode field
                         && isOfAnObject(field.getOpcode())
                         && replicated.contains(field.owner);
-        List<Signature> found = new ArrayList<>();
-        for (Class<?> type : application.beanTypes()) {
-            ClassNode file =
-                    code.contains(type) && !replicated.isEmpty() ? files.find(Type.getInternalName(type), type) : null;
-            for (MethodNode method : file != null ? file.methods : List.<MethodNode>of()) {
-                if (Stream.of(method.instructions.toArray()).anyMatch(isSuspect)
-                        && files.code(Objects.requireNonNull(file), method).sites().stream()
-                                .anyMatch(site -> isSuspect.test(site.instruction())
-                                        && !site.code().isThis(receiverOf(site)))) {
-                    found.add(new Signature(type, method.name, method.desc, false));
+        return methodsOfBeans((file, method) -> Instructions.of(method).anyMatch(isSuspect)
+                && files.code(file, method).sites().stream()
+                        .anyMatch(site -> isSuspect.test(site.instruction())
+                                && !site.code().isThis(site.receiver())));
+    }
+
+    /** The methods of all beans that Spring calls, such as a constructor, a listener or the handler of a request. */
+    List<Signature> calledBySpring() {
+        return methodsOfBeans((file, method) -> BeanClasses.isAnnotated(method.visibleAnnotations, CALLS)
+                || CALLBACK.matcher(method.name + method.desc).matches()
+                || (method.name.equals("<init>")
+                        && Instructions.methods(file, "<init>").count() == 1));
+    }
+
+    private List<Signature> methodsOfBeans(BiPredicate<ClassNode, MethodNode> wanted) {
+        return application.beanTypes().stream()
+                .filter(code::contains)
+                .flatMap(type -> Stream.ofNullable(files.find(Type.getInternalName(type), type))
+                        .flatMap(file -> file.methods.stream().filter(method -> wanted.test(file, method)))
+                        .map(method -> new Signature(type, method.name, method.desc, false)))
+                .toList();
+    }
+
+    /** Describes the uses of a field on a proxy, by the replicated bean that has the field, or else by the first one. */
+    Map<Class<?>, Set<String>> usesIn(Reach... reaches) {
+        List<Class<?>> beans = application.replicatedTypes();
+        Map<Class<?>, Set<String>> found = new LinkedHashMap<>();
+        for (Reach reach : reaches) {
+            reach.sites().forEach(site -> {
+                Field field = fieldAt(reach, site);
+                if (field != null) {
+                    Class<?> bean = beans.stream()
+                            .filter(field.getDeclaringClass()::isAssignableFrom)
+                            .findFirst()
+                            .orElse(beans.get(0));
+                    String use = site.code().describe(false) + (site.isAssignment() ? " assigns " : " reads ");
+                    found.computeIfAbsent(bean, none -> new LinkedHashSet<>())
+                            .add(site.place() + ", " + use + WriteRule.nameOf(field));
                 }
-            }
+            });
         }
         return found;
     }
 
     /** The field that the instruction uses on a proxy; null if there is none. */
-    @Nullable Field fieldAt(Reach reach, Site site) {
+    private @Nullable Field fieldAt(Reach reach, Site site) {
         Field field = isOfAnObject(site.opcode()) ? reach.field(site) : null;
         if (field == null || application.beansOf(field.getDeclaringClass()).isEmpty()) {
             return null;
         }
-        List<Site> origins = Trace.origins(
-                reach,
-                receiverOf(site),
-                origin -> origin instanceof Call call && call.owner().startsWith("java/")
-                        ? List.of(call.receiver())
-                        : null,
-                ProxyFieldRule::endsTrace);
+        List<Site> origins = new Trace(reach, site.receiver(), ProxyFieldRule::endsTrace)
+                .origins(call -> !call.isStatic() && call.owner().startsWith("java/"));
         return origins.stream().anyMatch(origin -> isProxy(reach, origin, site, field.getDeclaringClass()))
                 ? field
                 : null;
@@ -93,10 +121,6 @@ record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode
 
     private static boolean isOfAnObject(int opcode) {
         return opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD;
-    }
-
-    private static SourceValue receiverOf(Site site) {
-        return site instanceof Call call ? call.receiver() : site.operand(site.opcode() == Opcodes.PUTFIELD ? 1 : 0);
     }
 
     /** A method that the proxy intercepts runs on the bean itself. {@link KotlinRule} checks default arguments, which a call may not use. */

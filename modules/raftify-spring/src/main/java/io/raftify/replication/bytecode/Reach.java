@@ -28,19 +28,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** The code that all commands, or all queries, of an application can run, with its calls in both directions. */
 @NullMarked
 final class Reach {
 
-    private final ClassFiles files;
+    private final Collaborators source;
+
     private final HeldObjects objects;
     private final CallGraph graph;
     private final Collection<Signature> entries;
     private final List<Site> sites = new ArrayList<>();
     private final Map<AbstractInsnNode, Node> nodes = new HashMap<>();
-    private final Map<Node, List<Node>> predecessors = new HashMap<>();
-    private final Map<Code, List<Call>> callers = new HashMap<>();
+    private final MultiValueMap<Node, Node> predecessors = new LinkedMultiValueMap<>();
+    private final MultiValueMap<Code, Call> callers = new LinkedMultiValueMap<>();
+    private final MultiValueMap<Field, Site> writes = new LinkedMultiValueMap<>();
     private final Map<Field, List<Site>> assignments = new HashMap<>();
 
     /** The nodes that run without passing a {@code @Deterministic} method that suppresses all findings. */
@@ -50,30 +54,25 @@ final class Reach {
     private final Map<Deterministic.Kind, Map<Node, Node>> reported = new EnumMap<>(Deterministic.Kind.class);
 
     /** Takes a completed graph. */
-    Reach(ClassFiles files, HeldObjects objects, Collection<Signature> entries) {
-        this.files = files;
+    Reach(Collaborators source, HeldObjects objects, Collection<Signature> entries) {
+        this.source = source;
+
         this.entries = entries;
         this.objects = objects;
         this.graph = objects.graph();
         this.unreviewed = reachedWithout(Code::isReviewed).keySet();
         for (Node node : reachedWithout(none -> false).keySet()) {
-            successors(node)
-                    .forEach(next -> predecessors
-                            .computeIfAbsent(next, none -> new ArrayList<>())
-                            .add(node));
+            successors(node).forEach(next -> predecessors.add(next, node));
             for (Site site : sitesOf(node)) {
                 if (nodes.putIfAbsent(site.instruction(), node) == null) {
                     sites.add(site);
                 }
             }
         }
-        sites.forEach(site -> {
-            if (site instanceof Call call && unreviewed.contains(nodes.get(site.instruction()))) {
-                targets(call)
-                        .forEach(target -> callers.computeIfAbsent(target, none -> new ArrayList<>())
-                                .add(call));
-            }
-        });
+        calls().filter(call -> unreviewed.contains(nodes.get(call.instruction())))
+                .forEach(call -> targets(call).forEach(target -> callers.add(target, call)));
+        sites().filter(Site::isAssignment)
+                .forEach(site -> fields(Stream.of(site)).forEach(field -> writes.add(field, site)));
     }
 
     private Map<Node, Node> reachedWithout(Predicate<Code> skipped) {
@@ -97,7 +96,7 @@ final class Reach {
         }
         // Like a lambda, an anonymous class belongs to the method that creates it.
         return from instanceof Signature
-                && files.of(body.owner()).outerClass != null
+                && files().of(body.owner()).outerClass != null
                 && !objects.hasObjectsOf(body.owner())
                 && graph.successors(new Instance(body.owner())).contains(body);
     }
@@ -113,16 +112,14 @@ final class Reach {
     }
 
     Code code(Body body) {
-        return files.code(files.of(body.owner()), body.method());
+        return files().code(files().of(body.owner()), body.method());
     }
 
     /** A method that need not be reachable. */
     Stream<Code> code(Method method) {
         Class<?> owner = method.getDeclaringClass();
-        return Stream.ofNullable(files.find(Type.getInternalName(owner), owner))
-                .flatMap(file -> file.methods.stream())
-                .filter(each ->
-                        each.name.equals(method.getName()) && each.desc.equals(Type.getMethodDescriptor(method)))
+        return Stream.ofNullable(files().find(Type.getInternalName(owner), owner))
+                .flatMap(file -> Instructions.methods(file, Classes.signature(method)))
                 .map(each -> code(new Body(owner, each)));
     }
 
@@ -134,7 +131,23 @@ final class Reach {
         return owner.methods.stream()
                 .filter(each -> used.contains(owner.name + " " + each.name + each.desc)
                         || (readsConstant && each.name.equals("<clinit>")))
-                .map(each -> files.code(owner, each));
+                .map(each -> files().code(owner, each));
+    }
+
+    Application application() {
+        return source.application();
+    }
+
+    ApplicationCode applicationCode() {
+        return source.code();
+    }
+
+    StateFields state() {
+        return source.state();
+    }
+
+    ClassFiles files() {
+        return source.files();
     }
 
     Collection<Signature> entries() {
@@ -155,6 +168,10 @@ final class Reach {
     /** All instructions that can run. */
     Stream<Site> sites() {
         return sites.stream();
+    }
+
+    Stream<Call> calls() {
+        return sites().filter(Call.class::isInstance).map(Call.class::cast);
     }
 
     /** Whether the instruction ran earlier, such as in a constructor of a bean. */
@@ -204,6 +221,27 @@ final class Reach {
                 : null;
     }
 
+    /** The fields that the instructions read or write. */
+    Stream<Field> fields(Stream<Site> among) {
+        return among.flatMap(site -> Stream.ofNullable(field(site)));
+    }
+
+    /** The sources of the values that the field's own class assigns to it. */
+    Stream<Site> assignedValues(Field field) {
+        return assignments(field).stream().flatMap(assignment -> sources(assignment.operand(0)));
+    }
+
+    /** The values that the field's own class assigns to it, and those that reachable code assigns. */
+    Stream<SourceValue> possibleValues(Field field) {
+        return Stream.concat(assignments(field).stream(), writes(field).stream())
+                .map(assignment -> assignment.operand(0));
+    }
+
+    /** The reachable instructions that assign the field. */
+    List<Site> writes(Field field) {
+        return writes.getOrDefault(field, List.of());
+    }
+
     boolean reads(Field field) {
         return unreviewed.contains(new Access(field, false));
     }
@@ -232,21 +270,17 @@ final class Reach {
 
     /** The instructions and arguments that a value comes from in its own method. */
     Stream<Site> sources(SourceValue value) {
-        return files.sources(value);
+        return files().sources(value);
     }
 
     /** The assignments of a field in its own class, whether they are reachable or not. */
     List<Site> assignments(Field field) {
         Class<?> owner = field.getDeclaringClass();
-        Predicate<AbstractInsnNode> assigns = instruction -> instruction instanceof FieldInsnNode access
-                && (access.getOpcode() == Opcodes.PUTFIELD || access.getOpcode() == Opcodes.PUTSTATIC)
-                && access.name.equals(field.getName())
-                && access.owner.equals(Type.getInternalName(owner));
+        Predicate<AbstractInsnNode> assigns = instruction -> Instructions.assigns(instruction, field);
         return assignments.computeIfAbsent(
                 field,
-                unused -> files.of(owner).methods.stream()
-                        .filter(method ->
-                                Stream.of(method.instructions.toArray()).anyMatch(assigns))
+                unused -> files().of(owner).methods.stream()
+                        .filter(method -> Instructions.of(method).anyMatch(assigns))
                         .flatMap(method -> code(new Body(owner, method)).sites().stream())
                         .filter(site -> assigns.test(site.instruction()))
                         .toList());

@@ -3,30 +3,26 @@ package io.raftify.replication.bytecode;
 import io.raftify.replication.bytecode.Entry.Kind;
 import io.raftify.replication.bytecode.Inspection.Refusal;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** Collects what the rules say of one bean, with no finding in code that a person has reviewed. */
 final class Report {
 
     private final Program program;
-    private final Map<Code, List<Entry>> entries = new HashMap<>();
+    private final MultiValueMap<Code, Entry> entries = new LinkedMultiValueMap<>();
     private final Set<Refusal> refusals = new LinkedHashSet<>();
     private final Set<String> refused = new HashSet<>();
     private final List<Finding> findings = new ArrayList<>();
 
     Report(Program program, List<Entry> all) {
         this.program = program;
-        for (Entry entry : all) {
-            entry.reached()
-                    .forEach(code -> entries.computeIfAbsent(code, none -> new ArrayList<>())
-                            .add(entry));
-        }
+        all.forEach(entry -> entry.reached().forEach(code -> entries.add(code, entry)));
     }
 
     /** The ways by which calls from outside get there. */

@@ -1,13 +1,11 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Type;
 import java.lang.reflect.Method;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.springframework.util.ClassUtils;
 
 /** Finds the calls by which a bean reaches its own guarded methods without passing the guard in its proxy. */
 public final class SelfInvocations {
@@ -34,8 +32,7 @@ public final class SelfInvocations {
     }
 
     private void follow(Entry entry) {
-        Walk.<Code>from(List.of(entry.code()), code -> isGuarded(code, entry) ? Stream.empty() : program.runBy(code))
-                .stream()
+        Walk.stream(Stream.of(entry.code()), code -> isGuarded(code, entry) ? Stream.empty() : program.runBy(code))
                 .filter(code -> !isGuarded(code, entry))
                 .flatMap(Code::calls)
                 .forEach(call -> inspect(entry, call));
@@ -46,13 +43,8 @@ public final class SelfInvocations {
         if (target != null && isGuarded(target, entry)) {
             found.add(entry.code().describe(true) + " calls " + target.describe(true) + " on 'this' (" + call.place()
                     + ")");
-        }
-        Type[] parameters = Type.getArgumentTypes(call.descriptor());
-        for (int i = 0; target == null && i < parameters.length; i++) {
-            if (isGuardedCallback(parameters[i]) && program.isSelf(call.passed().get(i))) {
-                found.add(entry.code().describe(true) + " passes 'this' to " + call.describe() + " (" + call.place()
-                        + ")");
-            }
+        } else if (target == null && call.passedAs(this::isGuardedCallback).anyMatch(program::isSelf)) {
+            found.add(entry.code().describe(true) + " passes 'this' to " + call.describe() + " (" + call.place() + ")");
         }
     }
 
@@ -65,13 +57,10 @@ public final class SelfInvocations {
     }
 
     /** Whether the type is an interface or a framework superclass of the bean, and has a guarded method. */
-    private boolean isGuardedCallback(Type type) {
-        Class<?> bean = program.classes().bean();
-        if (!program.classes().supertypes(Type.getInternalName(bean)).contains(type.getInternalName())) {
-            return false;
-        }
-        Class<?> callback = ClassUtils.resolveClassName(type.getClassName(), bean.getClassLoader());
-        return (callback.isInterface() || !program.classes().isOwn(type.getInternalName()))
+    private boolean isGuardedCallback(String type) {
+        Class<?> callback = program.classes().supertype(type);
+        return callback != null
+                && (callback.isInterface() || !program.classes().isOwn(type))
                 && Stream.of(callback.getMethods()).anyMatch(guarded);
     }
 }

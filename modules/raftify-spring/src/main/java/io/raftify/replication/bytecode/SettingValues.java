@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.LdcInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +37,8 @@ final class SettingValues {
     /** These usually record the start, unless they are known to come from a property. */
     private static final List<Class<?>> MOMENTS = List.of(Temporal.class, Date.class, UUID.class);
 
-    private final ClassFiles files;
     private final Reach reach;
-    private final Application application;
-    private final StateFields state;
     private final Settings settings;
-    private final ApplicationCode code;
-    private final Set<Field> assigned = new HashSet<>();
 
     /** The fields on whose objects a command calls a method that may change them. */
     private final Set<Field> changed = new HashSet<>();
@@ -51,38 +46,22 @@ final class SettingValues {
     /** The fields whose content a command goes through in order. */
     private final Set<Field> iterated = new HashSet<>();
 
-    SettingValues(
-            ClassFiles files,
-            Reach reach,
-            Application application,
-            ApplicationCode code,
-            StateFields state,
-            Settings settings) {
-        this.files = files;
+    SettingValues(Reach reach, Settings settings) {
         this.reach = reach;
-        this.application = application;
-        this.state = state;
         this.settings = settings;
-        this.code = code;
     }
 
     /** By the name of a field or property. */
     Map<String, String> read() {
         Map<String, String> values = new TreeMap<>();
-        Set<Field> read = new HashSet<>();
-        reach.sites().forEach(site -> {
-            Field field = reach.field(site);
-            if (site instanceof Call call) {
-                addLookup(call, values);
-                noteChange(call);
-                noteIteration(call);
-            } else if (field != null && !field.isSynthetic() && !state.contains(field)) {
-                boolean reads = site.opcode() == Opcodes.GETFIELD || site.opcode() == Opcodes.GETSTATIC;
-                (reads ? read : assigned).add(field);
-            }
+        reach.calls().forEach(call -> {
+            addLookup(call, values);
+            noteChange(call);
+            noteIteration(call);
         });
-        for (Field field : read) {
-            String value = valueOf(field);
+        for (Field field :
+                reach.fields(reach.sites().filter(site -> !site.isAssignment())).collect(Collectors.toSet())) {
+            String value = field.isSynthetic() || reach.state().contains(field) ? null : valueOf(field);
             if (value != null) {
                 values.put(field.getDeclaringClass().getName() + "." + field.getName(), value);
             }
@@ -94,7 +73,7 @@ final class SettingValues {
         if (call.is(ASKS_FOR_PROFILES)) {
             values.put("the active profiles", ask(all -> String.join(",", all.getActiveProfiles())));
         } else if (call.is(LOOKS_UP) && !call.passed().isEmpty()) {
-            for (Site key : Trace.origins(reach, call.passed().get(0), site -> null)) {
+            for (Site key : new Trace(reach, call.passed().get(0)).origins(none -> false)) {
                 if (key.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String name) {
                     values.put(name, ask(all -> all.getProperty(name)));
                 }
@@ -103,7 +82,7 @@ final class SettingValues {
     }
 
     private String ask(Function<Environment, @Nullable String> question) {
-        for (Object bean : application.beansOf(Environment.class)) {
+        for (Object bean : reach.application().beansOf(Environment.class)) {
             if (bean instanceof Environment environment) {
                 try {
                     return String.valueOf(question.apply(environment));
@@ -119,22 +98,13 @@ final class SettingValues {
         if (call.isVirtual()
                 && call.owner().startsWith("java/util/")
                 && !ONLY_READS.matcher(call.name()).matches()) {
-            reach.sources(call.receiver())
-                    .flatMap(source -> Stream.ofNullable(reach.field(source)))
-                    .forEach(changed::add);
+            reach.fields(reach.sources(call.receiver())).forEach(changed::add);
         }
     }
 
     private void noteIteration(Call call) {
         HashOrder.seenBy(call, reach::sources).stream()
-                .flatMap(seen -> Trace.origins(
-                        reach,
-                        seen,
-                        site -> site instanceof Call step
-                                ? step.arguments().stream().limit(1).toList()
-                                : null)
-                        .stream())
-                .flatMap(origin -> Stream.ofNullable(reach.field(origin)))
+                .flatMap(seen -> Trace.fields(reach, seen, any -> true))
                 .forEach(iterated::add);
     }
 
@@ -153,23 +123,24 @@ final class SettingValues {
             return null;
         }
         boolean ordered = iterated.contains(field) && !settings.mayHaveHashOrder(field);
-        return new ValueText(application, code, ordered).of(held, property);
+        return new ValueText(reach.application(), reach.applicationCode(), ordered).of(held, property);
     }
 
     /** Whether a static field can be read without running an initializer early. */
     private boolean isInitialized(Class<?> owner) {
-        return !application.beansOf(owner).isEmpty()
+        return !reach.application().beansOf(owner).isEmpty()
                 || (owner.getSuperclass() == Object.class
-                        && files.of(owner).methods.stream().noneMatch(method -> method.name.equals("<clinit>")));
+                        && reach.files().of(owner).methods.stream()
+                                .noneMatch(method -> method.name.equals("<clinit>")));
     }
 
     /** Whether the field will have the same value at the next start with the same configuration. */
     private boolean isStable(Field field, List<Object> held) {
         int modifiers = field.getModifiers();
         if ((Modifier.isStatic(modifiers) && Modifier.isFinal(modifiers))
-                || state.isStreamed(field)
+                || reach.state().isStreamed(field)
                 || MOMENTS.stream().anyMatch(type -> type.isAssignableFrom(field.getType()))
-                || assigned.contains(field)
+                || !reach.writes(field).isEmpty()
                 || (changed.contains(field)
                         && !held.stream().allMatch(value -> value.getClass().isHidden()))) {
             return false;

@@ -9,7 +9,6 @@ import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 import org.springframework.util.ReflectionUtils;
 
 /** Finds the values that come from the properties of this member, also after a constructor or a {@code @Bean} method has copied them. */
@@ -39,12 +40,12 @@ final class Settings {
     private final Map<Code, Class<?>> factories = new HashMap<>();
 
     /** The calls in {@code @Bean} methods, by their keys. */
-    private final Map<String, List<Call>> wiring = new HashMap<>();
+    private final MultiValueMap<String, Call> wiring = new LinkedMultiValueMap<>();
 
-    Settings(Reach reach, Application application, ApplicationCode code) {
+    Settings(Reach reach) {
         this.reach = reach;
-        for (Method factory : application.factoryMethods()) {
-            if (!code.contains(factory.getDeclaringClass())) {
+        for (Method factory : reach.application().factoryMethods()) {
+            if (!reach.applicationCode().contains(factory.getDeclaringClass())) {
                 continue;
             }
             if (MergedAnnotations.from(factory).isPresent(PROPERTIES)) {
@@ -52,9 +53,7 @@ final class Settings {
             }
             reach.code(factory).forEach(method -> {
                 factories.put(method, factory.getDeclaringClass());
-                method.calls()
-                        .forEach(call -> wiring.computeIfAbsent(call.key(), none -> new ArrayList<>())
-                                .add(call));
+                method.calls().forEach(call -> wiring.add(call.key(), call));
             });
         }
     }
@@ -70,10 +69,7 @@ final class Settings {
 
     /** Whether Spring itself supplies the value of the field. */
     boolean isProperty(Field field) {
-        return isInjected(field)
-                || reach.assignments(field).stream()
-                        .flatMap(assignment -> reach.sources(assignment.operand(0)))
-                        .anyMatch(Settings::isValueArgument);
+        return isInjected(field) || reach.assignedValues(field).anyMatch(Settings::isValueArgument);
     }
 
     /** Whether Spring supplies a field, or a parameter of a constructor, of the class. */
@@ -91,58 +87,46 @@ final class Settings {
 
     /** The {@code @Bean} method in which the lambda captured a property. */
     Optional<Code> copierOf(Call lambda) {
-        Class<?> configuration = factories.get(lambda.code());
-        return configuration != null ? copierOf(lambda.arguments().stream(), configuration) : Optional.empty();
+        return Optional.ofNullable(factories.get(lambda.code()))
+                .flatMap(owner -> copierOf(lambda.arguments().stream(), owner));
     }
 
-    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> user) {
-        return origin(values, false, site -> readsProperty(site, factories.getOrDefault(site.code(), user)));
+    private Optional<Code> copierOf(Stream<SourceValue> values, Class<?> holder) {
+        return origins(values, false)
+                .filter(site -> readsProperty(site, holder))
+                .map(Site::code)
+                .findFirst();
     }
 
     /** Whether a property was passed on to the field, also by a {@code @Deterministic} method. */
     boolean isCopy(Field field) {
-        return origin(
-                        initialValues(field),
-                        true,
-                        site -> readsProperty(site, factories.getOrDefault(site.code(), field.getDeclaringClass())))
-                .isPresent();
+        return origins(initialValues(field), true).anyMatch(site -> readsProperty(site, field.getDeclaringClass()));
     }
 
     boolean isFromClockOrChance(Field field) {
-        return origin(
-                        initialValues(field),
-                        true,
-                        site -> site instanceof Call call
-                                && Stream.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID)
-                                        .anyMatch(cause -> cause.has(call.key())))
-                .isPresent();
+        return origins(initialValues(field), true)
+                .anyMatch(site -> site instanceof Call call && Cause.isClockOrChance(call.key()));
     }
 
     /** Whether the code that sets up the field creates a hash table. A copy of {@code Map.of} has another order in every JVM. */
     boolean mayHaveHashOrder(Field field) {
-        return Walk.<Code>from(
-                        Stream.concat(reach.assignments(field).stream().map(Site::code), suppliersOf(field, null))
-                                .toList(),
-                        reach::helpersOf)
-                .stream()
+        Stream<Code> setters = reach.assignments(field).stream().map(Site::code);
+        return Walk.stream(Stream.concat(setters, suppliersOf(field, null)), reach::helpersOf)
                 .flatMap(method -> method.sites().stream())
                 .anyMatch(site -> HashOrder.madeBy(site).findAny().isPresent());
     }
 
-    private Stream<SourceValue> initialValues(Field field) {
+    /** The values that the field got before any command ran. */
+    Stream<SourceValue> initialValues(Field field) {
         return reach.assignments(field).stream().filter(reach::isOutside).map(assignment -> assignment.operand(0));
     }
 
-    /** The method of the first wanted instruction that the values are computed from. */
-    private Optional<Code> origin(Stream<SourceValue> values, boolean reviewedToo, Predicate<Site> wanted) {
+    /** The instructions and arguments that the values are computed from, the nearest first. */
+    private Stream<Site> origins(Stream<SourceValue> values, boolean reviewedToo) {
         Predicate<Site> counts = site -> reviewedToo || !site.code().isReviewed(Deterministic.Kind.ENVIRONMENT);
-        return Walk.<Site>from(
-                        values.flatMap(reach::sources).filter(counts).toList(),
-                        site -> inputsOf(site).flatMap(reach::sources).filter(counts))
-                .stream()
-                .filter(wanted)
-                .map(Site::code)
-                .findFirst();
+        return Walk.stream(
+                values.flatMap(reach::sources).filter(counts),
+                site -> inputsOf(site).flatMap(reach::sources).filter(counts));
     }
 
     private Stream<SourceValue> inputsOf(Site site) {
@@ -156,24 +140,24 @@ final class Settings {
         } else if (site instanceof Call call) {
             return call.arguments().stream();
         } else if (opcode == Opcodes.NEW) {
-            return method.calls()
-                    .filter(call -> call.name().equals("<init>")
-                            && call.receiver().insns.contains(site.instruction()))
+            return site.callsOnResult()
+                    .filter(call -> call.name().equals("<init>"))
                     .flatMap(call -> call.passed().stream());
-        } else if (opcode >= Opcodes.IADD && opcode <= Opcodes.DREM) {
-            return Stream.of(site.operand(0), site.operand(1));
         }
-        return opcode >= Opcodes.I2L && opcode <= Opcodes.I2S ? Stream.of(site.operand(0)) : Stream.empty();
+        boolean computes =
+                (opcode >= Opcodes.IADD && opcode <= Opcodes.DREM) || (opcode >= Opcodes.I2L && opcode <= Opcodes.I2S);
+        return computes ? site.operands().stream() : Stream.empty();
     }
 
-    private boolean readsProperty(Site site, Class<?> user) {
+    private boolean readsProperty(Site site, Class<?> holder) {
+        Class<?> user = factories.getOrDefault(site.code(), holder);
         try {
             if (site.instruction() instanceof FieldInsnNode read) {
-                Field field = ReflectionUtils.findField(CallGraph.load(user, read.owner), read.name);
+                Field field = ReflectionUtils.findField(Classes.load(user, read.owner), read.name);
                 return field != null && isInjected(field);
             }
             return site instanceof Call call
-                    ? call.is(READS_PROPERTY) || (call.isVirtual() && isBound(CallGraph.load(user, call.owner())))
+                    ? call.is(READS_PROPERTY) || (call.isVirtual() && isBound(Classes.load(user, call.owner())))
                     : isValueArgument(site);
         } catch (UnknownReachException neverRan) {
             return false;

@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.Opcodes;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import java.lang.reflect.Field;
 import java.util.Set;
@@ -13,7 +12,7 @@ import org.springframework.util.ClassUtils;
 
 /** Finds the uses of unreplicated fields, through which a command and a request may disturb each other unless a limit separates them. */
 @NullMarked
-record SharedUses(Reach reach, ApplicationCode code, StateFields state) {
+record SharedUses(Reach reach) {
 
     private static final Pattern THREAD_SAFE = Pattern.compile(
             "java\\.(lang\\.String$|util\\.UUID|math\\.|time\\.)|org\\.slf4j\\.|io\\.micrometer\\.|\\S+\\.CommandContext$");
@@ -25,25 +24,26 @@ record SharedUses(Reach reach, ApplicationCode code, StateFields state) {
 
     private boolean isSharedUse(Site site) {
         Field field = reach.field(site);
-        if (field == null || field.isSynthetic() || state.contains(field)) {
+        if (field == null || field.isSynthetic() || reach.state().contains(field)) {
             return false;
         }
         if (!reach.isLongLived(field) && !field.getDeclaringClass().isEnum()) {
             return false;
         }
         boolean followed = field.getType() == ObjectProvider.class
-                ? code.contains(ResolvableType.forField(field).getGeneric(0).toClass())
+                ? reach.applicationCode()
+                        .contains(ResolvableType.forField(field).getGeneric(0).toClass())
                 : reach.holdsOnly(field, this::hasOnlyFollowedFields);
-        return site.opcode() == Opcodes.PUTFIELD
-                || site.opcode() == Opcodes.PUTSTATIC
-                || !(followed || isThreadSafe(field.getType()));
+        return site.isAssignment() || !(followed || isThreadSafe(field.getType()));
     }
 
     /** The fields of the application's objects are judged one by one. Those of a lambda or of a library's superclass are not. */
     private boolean hasOnlyFollowedFields(Object value) {
         return !value.getClass().isHidden()
-                && BeanClasses.withSupertypes(AopProxyUtils.ultimateTargetClass(value))
-                        .allMatch(type -> type.isInterface() || type == Record.class || code.contains(type));
+                && Classes.withSupertypes(AopProxyUtils.ultimateTargetClass(value))
+                        .allMatch(type -> type.isInterface()
+                                || type == Record.class
+                                || reach.applicationCode().contains(type));
     }
 
     /** Whether threads can share an object of the type without a lock. */

@@ -11,6 +11,7 @@ import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An instruction in its method, or an argument of the method: all that a value can come from. */
 interface Site {
@@ -25,6 +26,11 @@ interface Site {
     /** Any but a {@link Call}. */
     record Other(Code code, AbstractInsnNode instruction, Frame<SourceValue> before) implements Site {}
 
+    /** Whether it assigns a field. */
+    default boolean isAssignment() {
+        return Instructions.isAssignment(instruction());
+    }
+
     default int opcode() {
         return instruction().getOpcode();
     }
@@ -34,7 +40,17 @@ interface Site {
         return before().getStack(before().getStackSize() - 1 - depth);
     }
 
-    /** All values that an instruction other than a call computes with. Loads, stores and copies have none. */
+    /** The object whose field the instruction reads or assigns. */
+    default SourceValue receiver() {
+        return operand(opcode() == Opcodes.PUTFIELD ? 1 : 0);
+    }
+
+    /** The calls in the same method whose receiver may be the result of the instruction. */
+    default Stream<Call> callsOnResult() {
+        return code().calls().filter(call -> call.receiver().insns.contains(instruction()));
+    }
+
+    /** All values that an instruction computes with. Loads, stores and copies have none. */
     default List<SourceValue> operands() {
         int opcode = opcode();
         if (opcode == Opcodes.IINC) {

@@ -45,9 +45,9 @@ final class StateFields {
     StateFields(List<Application.Bean> beans, ApplicationCode code, Class<?> ownForm) {
         this.code = code;
         for (Application.Bean bean : beans) {
-            BeanClasses.withSupertypes(bean.type()).map(Type::getInternalName).forEach(beanClasses::add);
+            Classes.withSupertypes(bean.type()).map(Type::getInternalName).forEach(beanClasses::add);
             if (ownForm.isInstance(bean.target())) {
-                BeanClasses.withSupertypes(bean.type()).forEach(streamedClasses::add);
+                Classes.withSupertypes(bean.type()).forEach(streamedClasses::add);
             }
             for (Field field : bean.state()) {
                 fields.add(field);
@@ -59,14 +59,12 @@ final class StateFields {
                     addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows, users);
                 }
             }
-            bean.commands().forEach(method -> addParameters(method, bean.type(), inCommands));
+            for (Method command : bean.commands()) {
+                addParameters(command, bean.type(), inCommands);
+                addClasses(
+                        ResolvableType.forMethodReturnType(command, bean.type()), bean.type(), inResults, resultUsers);
+            }
             bean.queries().forEach(method -> addParameters(method, bean.type(), inQueries));
-            bean.commands()
-                    .forEach(method -> addClasses(
-                            ResolvableType.forMethodReturnType(method, bean.type()),
-                            bean.type(),
-                            inResults,
-                            resultUsers));
         }
     }
 
@@ -148,8 +146,9 @@ final class StateFields {
         return beanClasses.contains(Type.getInternalName(field.getDeclaringClass()));
     }
 
-    boolean isOfAValue(Code method) {
-        return users.keySet().stream().map(Type::getInternalName).anyMatch(method.owner().name::equals);
+    boolean isOfABeanOrValue(Code method) {
+        return isOfABean(method)
+                || users.keySet().stream().map(Type::getInternalName).anyMatch(method.owner().name::equals);
     }
 
     boolean isOfABean(Code method) {

@@ -3,7 +3,6 @@ package io.raftify.replication.bytecode;
 import io.raftify.annotation.CommandContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.CodeSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.Type;
 import org.springframework.core.io.Resource;
@@ -41,7 +39,7 @@ public final class Subclasses {
     private static final Pattern TESTS = Pattern.compile(".*/(test-classes|(classes/\\w+|bin|out)/test(/\\w+)?)/");
 
     private static final Set<String> RAFTIFY =
-            Set.copyOf(List.of(locationOf(Subclasses.class), locationOf(CommandContext.class)));
+            Set.copyOf(List.of(Classes.locationOf(Subclasses.class), Classes.locationOf(CommandContext.class)));
 
     private static final Map<ClassLoader, Map<String, Subclasses>> BY_PACKAGE = new ConcurrentReferenceHashMap<>();
 
@@ -85,13 +83,13 @@ public final class Subclasses {
     public static boolean isOfApplication(Class<?> type) {
         return !LibraryCode.contains(type)
                 && type.getClassLoader() != null
-                && !(type.getName().startsWith("io.raftify.") && RAFTIFY.contains(locationOf(type)))
+                && !(type.getName().startsWith("io.raftify.") && RAFTIFY.contains(Classes.locationOf(type)))
                 && (!isInJar(type) || new ApplicationCode(List.of()).contains(type));
     }
 
     /** Whether the class is in a jar, other than in the classes of Spring Boot's executable jar. */
     public static boolean isInJar(Class<?> type) {
-        return JAR.matcher(locationOf(type)).matches();
+        return JAR.matcher(Classes.locationOf(type)).matches();
     }
 
     /** The classes that directly extend or implement the type, sorted by name. */
@@ -125,28 +123,14 @@ public final class Subclasses {
     /** Omits the classes of tests, so that a type has the same subclasses in a test as in production. */
     private static List<Class<?>> load(Map<String, Set<String>> names, Class<?> type) {
         return names.getOrDefault(type.getName(), Set.of()).stream()
-                .<Class<?>>flatMap(name -> Stream.ofNullable(load(name, type.getClassLoader())))
+                .flatMap(name -> Classes.loadIfPresent(type, name))
                 .filter(each -> isOfTests(type) || !isOfTests(each))
                 // Spring generates these ahead of time.
                 .filter(each -> ClassUtils.getUserClass(each) == each)
                 .toList();
     }
 
-    private static @Nullable Class<?> load(String name, ClassLoader loader) {
-        try {
-            return Class.forName(name, false, loader);
-        } catch (ClassNotFoundException | LinkageError absentDependency) {
-            // The application cannot create an object of this class either.
-            return null;
-        }
-    }
-
     private static boolean isOfTests(Class<?> type) {
-        return TESTS.matcher(locationOf(type)).matches();
-    }
-
-    private static String locationOf(Class<?> type) {
-        CodeSource source = type.getProtectionDomain().getCodeSource();
-        return source == null ? "" : String.valueOf(source.getLocation());
+        return TESTS.matcher(Classes.locationOf(type)).matches();
     }
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -41,6 +40,10 @@ final class Trace {
     private final Set<Step> seen = new HashSet<>();
     private final Deque<Step> pending = new ArrayDeque<>();
 
+    Trace(Reach reach, SourceValue value) {
+        this(reach, value, site -> false);
+    }
+
     /** @param ends the arguments that are not followed to the callers */
     Trace(Reach reach, SourceValue value, Predicate<Site> ends) {
         this.reach = reach;
@@ -48,31 +51,28 @@ final class Trace {
         add(value, List.of(), List.of());
     }
 
-    /**
-     * All that a value may come from, also through fields.
-     *
-     * @param operands the values that a call of a library passes on
-     */
-    static List<Site> origins(Reach reach, SourceValue value, Function<Site, @Nullable List<SourceValue>> operands) {
-        return origins(reach, value, operands, site -> false);
+    /** The fields that a value may come from, also through the first argument of the accepted calls. */
+    static Stream<Field> fields(Reach reach, SourceValue value, Predicate<Call> through) {
+        return reach.fields(new Trace(reach, value).origins(through).stream());
     }
 
-    static List<Site> origins(
-            Reach reach,
-            SourceValue value,
-            Function<Site, @Nullable List<SourceValue>> operands,
-            Predicate<Site> ends) {
+    /** All that the value may come from, also through fields and through the first argument of the accepted calls. */
+    List<Site> origins(Predicate<Call> through) {
+        return originsBy(
+                call -> through.test(call) ? call.arguments().stream().limit(1).toList() : List.of());
+    }
+
+    /** @param operands the values that a call of a library passes on */
+    List<Site> originsBy(Function<Call, List<SourceValue>> operands) {
         List<Site> found = new ArrayList<>();
-        Trace trace = new Trace(reach, value, ends);
-        for (Step step = trace.next(); step != null; step = trace.next()) {
+        for (Step step = next(); step != null; step = next()) {
             found.add(step.site());
             Field field = reach.field(step.site());
             if (field != null) {
-                reach.assignments(field).forEach(assignment -> trace.add(assignment.operand(0), List.of(), List.of()));
-            } else {
-                for (SourceValue operand :
-                        Objects.requireNonNullElse(operands.apply(step.site()), List.<SourceValue>of())) {
-                    trace.add(operand, List.of(), step.calls());
+                reach.possibleValues(field).forEach(value -> add(value, List.of(), List.of()));
+            } else if (step.site() instanceof Call call) {
+                for (SourceValue operand : operands.apply(call)) {
+                    add(operand, List.of(), step.calls());
                 }
             }
         }

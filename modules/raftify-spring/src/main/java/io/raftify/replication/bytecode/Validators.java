@@ -29,37 +29,33 @@ final class Validators {
     private static final Pattern VALIDATES =
             Pattern.compile("(jakarta|org/springframework)/validation/\\S*Validator\\S* validate");
 
-    private final ApplicationCode code;
-    private final StateFields state;
+    private final Reach reach;
     private final Map<Signature, Set<Signature>> byCall = new HashMap<>();
 
-    Validators(ApplicationCode code, StateFields state) {
-        this.code = code;
-        this.state = state;
+    Validators(Reach reach) {
+        this.reach = reach;
     }
 
     /** Returns whether any call runs such code. */
-    boolean addTo(Reach reach) {
-        reach.sites().forEach(site -> {
-            if (site instanceof Call call && call.isVirtual() && !call.code().isThis(call.receiver())) {
-                Stream.ofNullable(reach.signature(call))
-                        .flatMap(signature -> byCall.computeIfAbsent(signature, unused -> runBy(reach, call)).stream())
-                        .forEach(validator -> reach.addCall(call, validator));
-            }
-        });
+    boolean addCalls() {
+        reach.calls()
+                .filter(call -> call.isVirtual() && !call.code().isThis(call.receiver()))
+                .forEach(call -> Stream.ofNullable(reach.signature(call))
+                        .flatMap(signature -> byCall.computeIfAbsent(signature, unused -> runBy(call)).stream())
+                        .forEach(validator -> reach.addCall(call, validator)));
         return byCall.values().stream().anyMatch(found -> !found.isEmpty());
     }
 
-    private Set<Signature> runBy(Reach reach, Call call) {
+    private Set<Signature> runBy(Call call) {
         Search search = new Search();
         if (call.is(VALIDATES)) {
-            state.valueClasses().forEach(search.pending::add);
+            reach.state().valueClasses().forEach(search.pending::add);
         }
         reach.bodies(call).stream()
                 .map(CallGraph.Body::owner)
                 .filter(bean -> MergedAnnotations.from(bean, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                         .isPresent(VALIDATED))
-                .flatMap(BeanClasses::withSupertypes)
+                .flatMap(Classes::withSupertypes)
                 .flatMap(level -> Stream.of(level.getDeclaredMethods()))
                 .filter(method -> method.getName().equals(call.name())
                         && method.getParameterCount() == call.passed().size())
@@ -79,8 +75,8 @@ final class Validators {
         Set<Signature> complete() {
             Set<Class<?>> seen = new HashSet<>();
             for (Class<?> type = pending.poll(); type != null; type = pending.poll()) {
-                if (code.contains(type) && seen.add(type)) {
-                    BeanClasses.withSupertypes(type).forEach(pending::add);
+                if (reach.applicationCode().contains(type) && seen.add(type)) {
+                    Classes.withSupertypes(type).forEach(pending::add);
                     addConstraints(type);
                     Stream.of(type.getDeclaredFields())
                             .forEach(field -> addValue(field, field.getAnnotatedType(), false));
@@ -111,7 +107,7 @@ final class Validators {
         private void addConstraints(AnnotatedElement declaration) {
             MergedAnnotations.from(declaration.getAnnotations()).stream(CONSTRAINT)
                     .flatMap(constraint -> Stream.of(constraint.getClassArray("validatedBy")))
-                    .filter(code::contains)
+                    .filter(reach.applicationCode()::contains)
                     .forEach(validator -> found.add(new Signature(validator, "isValid", IS_VALID, true)));
         }
     }

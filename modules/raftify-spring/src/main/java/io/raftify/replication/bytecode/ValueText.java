@@ -2,7 +2,6 @@ package io.raftify.replication.bytecode;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +65,7 @@ record ValueText(Application application, ApplicationCode code, boolean ordered)
             return constant.name();
         } else if (type.isHidden() || type.isRecord() || code.contains(type)) {
             boolean isValue = type.isHidden()
-                    || hasEquals(type)
+                    || Classes.hasEquals(type)
                     || (bound && application.beansOf(type).isEmpty());
             return isValue ? fields(value, type, bound, depth) : NO_VALUE;
         } else if (value instanceof Optional<?> optional) {
@@ -86,7 +85,7 @@ record ValueText(Application application, ApplicationCode code, boolean ordered)
                             bound,
                             depth)
                     : NO_VALUE;
-        } else if (BeanUtils.isSimpleValueType(type) || hasEquals(type)) {
+        } else if (BeanUtils.isSimpleValueType(type) || Classes.hasEquals(type)) {
             String scalar = value.toString();
             return scalar.length() + ":" + scalar;
         }
@@ -104,12 +103,6 @@ record ValueText(Application application, ApplicationCode code, boolean ordered)
     private static boolean isPlain(Class<?> collection) {
         return Stream.of("java.util.", "kotlin.collections.", "com.google.common.collect.")
                 .anyMatch(collection.getName()::startsWith);
-    }
-
-    /** A generated proxy declares it too. */
-    private static boolean hasEquals(Class<?> type) {
-        return !Proxy.isProxyClass(type)
-                && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
     }
 
     private String fields(Object value, Class<?> type, boolean bound, int depth) {

@@ -21,6 +21,11 @@ final class Walk {
         return Walk.<T>withPredecessors(roots, next).keySet();
     }
 
+    /** The same for streams. */
+    static <T> Stream<T> stream(Stream<T> roots, Function<T, Stream<? extends T>> next) {
+        return Walk.<T>from(roots.toList(), next).stream();
+    }
+
     /** Maps each of those nodes to the one that led to it first, and a root to itself. */
     static <T> Map<T, T> withPredecessors(Collection<? extends T> roots, Function<T, Stream<? extends T>> next) {
         Map<T, T> reached = new LinkedHashMap<>();

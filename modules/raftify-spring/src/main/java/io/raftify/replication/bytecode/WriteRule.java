@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A command may change only replicated state, and a query nothing that a command depends on. */
 @NullMarked
-final class WriteRule {
+record WriteRule(Reach reach, Findings findings) {
 
     private static final Pattern CHANGES_ARGUMENT =
             Pattern.compile("java/util/(Collections|Arrays) (addAll|fill|rotate|reverse|shuffle|sort|swap)\\(");
@@ -31,43 +31,30 @@ final class WriteRule {
     private static final Pattern LOOKS_UP =
             Pattern.compile("java/\\S+(Map|List|ThreadLocal|Reference) (get|computeIfAbsent)");
 
-    private final Reach reach;
-    private final StateFields state;
-    private final Findings findings;
-    private final OwnCode own;
-    private final DefaultTexts texts;
-
-    WriteRule(Reach reach, StateFields state, Findings findings) {
-        this.own = new OwnCode(reach, state);
-        this.texts = new DefaultTexts(reach, state);
-        this.reach = reach;
-        this.state = state;
-        this.findings = findings;
-    }
-
-    void checkInCommand(Site site) {
+    void checkInCommand(Site site, DefaultTexts texts) {
         Write write = writeAt(site);
         storedBy(site, write)
                 .forEach(value -> texts.in(value)
-                        .forEach((conversion, type) -> findings.add(reach, Cause.DEFAULT_TEXT, conversion, type)));
+                        .forEach((conversion, type) -> findings.add(Cause.DEFAULT_TEXT, conversion, type)));
         if (write == null) {
             return;
         }
         write.roots().stream()
-                .filter(root -> !isState(root) && !state.isStreamed(root))
+                .filter(root -> !isState(root) && !reach.state().isStreamed(root))
                 .findFirst()
                 .ifPresent(root -> {
                     boolean basic = write.direct()
-                            && (site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(root))
-                            && own.contains(site);
-                    if (state.isOfABean(root) && state.isOfABean(site.code())) {
-                        findings.add(reach, Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
+                            && (site.opcode() == Opcodes.PUTSTATIC
+                                    || reach.state().isOfABean(root))
+                            && findings.own().contains(site);
+                    if (reach.state().isOfABean(root) && reach.state().isOfABean(site.code())) {
+                        findings.add(Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
                     } else {
-                        findings.add(reach, Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
+                        findings.add(Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
                     }
                 });
         if (write.captured()) {
-            findings.add(reach, Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
+            findings.add(Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
         }
     }
 
@@ -77,7 +64,9 @@ final class WriteRule {
             return write != null && write.roots().stream().anyMatch(this::isState) ? call.passed() : List.of();
         }
         Field field = reach.field(site);
-        return site.opcode() == Opcodes.PUTFIELD && field != null && state.isStored(field)
+        return site.opcode() == Opcodes.PUTFIELD
+                        && field != null
+                        && reach.state().isStored(field)
                 ? List.of(site.operand(0))
                 : List.of();
     }
@@ -91,34 +80,34 @@ final class WriteRule {
         for (Field root : write.roots()) {
             if (isState(root)) {
                 findings.add(
-                        reach,
-                        Cause.QUERY_WRITE,
-                        site,
-                        write.describe(nameOf(root)),
-                        write.direct() && isMadeByABean(site));
+                        Cause.QUERY_WRITE, site, write.describe(nameOf(root)), write.direct() && isMadeByABean(site));
             } else if (root.equals(assigned) && commands.reads(root)) {
-                findings.add(reach, Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
+                findings.add(Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
             }
         }
         // Where the trace is lost, as in a callback: an entity that no query creates or receives must be from the
         // state.
         if (assigned != null
                 && write.roots().isEmpty()
-                && (state.isImplicit(assigned.getDeclaringClass(), site.code().name())
-                        || (state.isOnlyInState(assigned.getDeclaringClass())
+                && (reach.state()
+                                .isImplicit(
+                                        assigned.getDeclaringClass(),
+                                        site.code().name())
+                        || (reach.state().isOnlyInState(assigned.getDeclaringClass())
                                 && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())))
-                && site.code().isThis(site.operand(1))
+                && site.code().isThis(site.receiver())
                 && !site.code().name().startsWith("set")) {
-            findings.add(reach, Cause.QUERY_WRITE, site, nameOf(assigned));
+            findings.add(Cause.QUERY_WRITE, site, nameOf(assigned));
         }
     }
 
     /** Whether a bean's own method has the instruction, or calls the setter that has it. */
     private boolean isMadeByABean(Site write) {
         Code method = write.code();
-        return state.isOfABean(method)
+        return reach.state().isOfABean(method)
                 || (method.name().startsWith("set")
-                        && reach.callers(method).stream().anyMatch(call -> state.isOfABean(call.code())));
+                        && reach.callers(method).stream()
+                                .anyMatch(call -> reach.state().isOfABean(call.code())));
     }
 
     /** @param direct whether an assignment or a collection's own method changes a part of the root. Only that fails a start with {@code check=fail} */
@@ -131,15 +120,17 @@ final class WriteRule {
 
     private @Nullable Write writeAt(Site site) {
         Field field = reach.field(site);
-        if (field != null && (site.opcode() == Opcodes.PUTFIELD || site.opcode() == Opcodes.PUTSTATIC)) {
+        if (field != null && site.isAssignment()) {
             if (field.isAnnotationPresent(Derived.class)
                     || field.isSynthetic()
                     || (site.opcode() == Opcodes.PUTFIELD
                             && site.code().name().equals("<init>")
-                            && site.code().isThis(site.operand(1)))) {
+                            && site.code().isThis(site.receiver()))) {
                 return null;
             }
-            return site.opcode() == Opcodes.PUTSTATIC || state.isOfABean(field) || state.contains(field)
+            return site.opcode() == Opcodes.PUTSTATIC
+                            || reach.state().isOfABean(field)
+                            || reach.state().contains(field)
                     ? new Write(Set.of(field), false, true, "")
                     : into(site.operand(1), "by assigning " + nameOf(field), true);
         }
@@ -148,20 +139,9 @@ final class WriteRule {
         }
         if (site instanceof Call call && call.is(ADVANCES)) {
             // Only an iterator that is kept in a field outlives the call.
-            return new Write(
-                    Trace.origins(
-                                    reach,
-                                    call.receiver(),
-                                    origin -> origin instanceof Call lookup && lookup.is(LOOKS_UP)
-                                            ? List.of(lookup.receiver())
-                                            : null)
-                            .stream()
-                            .flatMap(read -> Stream.ofNullable(reach.field(read)))
-                            .filter(reach::isLongLived)
-                            .collect(Collectors.toSet()),
-                    false,
-                    false,
-                    "by " + call.name() + "()");
+            Stream<Field> holders = Trace.fields(reach, call.receiver(), lookup -> lookup.is(LOOKS_UP));
+            Set<Field> roots = holders.filter(reach::isLongLived).collect(Collectors.toSet());
+            return new Write(roots, false, false, "by " + call.name() + "()");
         }
         if (!(site instanceof Call call)) {
             return null;
@@ -173,7 +153,8 @@ final class WriteRule {
     }
 
     private Write into(SourceValue object, String how, boolean direct) {
-        Ownership ownership = new Ownership(reach, object, field -> state.isOfABean(field) || isState(field));
+        Ownership ownership =
+                new Ownership(reach, object, field -> reach.state().isOfABean(field) || isState(field));
         Set<Field> roots = new LinkedHashSet<>(ownership.roots());
         // Coverage tools keep their probes in such a field.
         roots.removeIf(Field::isSynthetic);
@@ -181,7 +162,8 @@ final class WriteRule {
     }
 
     private boolean isState(Field field) {
-        return state.contains(field) || reach.objects().valuesOf(field).stream().anyMatch(state::holds);
+        return reach.state().contains(field)
+                || reach.objects().valuesOf(field).stream().anyMatch(reach.state()::holds);
     }
 
     static String nameOf(Field field) {

@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.bytecode.DefensiveCopies;
+import io.raftify.replication.bytecode.RecordCode;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
@@ -83,7 +83,7 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
     private static boolean isFrozen(@Nullable Field component) {
         return component != null
                 && Set.of(List.class, Set.class, Map.class).contains(component.getType())
-                && DefensiveCopies.protect(component);
+                && RecordCode.copiesDefensively(component);
     }
 
     /** The type of a container's part. The keys and values of a map alternate. */

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /** Connects the proxies of the application's beans with the calls that commands make on them. Thread-safe. */
@@ -64,9 +63,7 @@ final class AdviceCheck {
     private boolean holdsReplicatedBean(Class<?> type) {
         return Declarations.levels(type).stream()
                 .flatMap(level -> Stream.of(level.getDeclaredFields()))
-                .map(ResolvableType::forField)
-                .flatMap(field -> Stream.concat(Stream.of(field), Stream.of(field.getGenerics())))
-                .map(ResolvableType::toClass)
+                .flatMap(ApplicationCode::classesIn)
                 .anyMatch(held -> code.contains(held) && beans.stream().anyMatch(held::isAssignableFrom));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.annotation.Deterministic.Kind;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.DeterminismCheck;
@@ -172,9 +173,10 @@ public final class BeanDiscovery {
             Collection<CheckedBean> all,
             Collection<ReplicatedBean> beans,
             ApplicationAnalysis analysis) {
-        doubtfulCommands = analysis.doubtfulCommands();
-        distrust(beans, analysis.erraticCommands(), Distrust.UNTIL_TRIED);
-        distrust(beans, analysis.randomCommands(), Distrust.ALWAYS);
+        doubtfulCommands = analysis.commandsWith(Kind.values());
+        // These findings are often harmless.
+        distrust(beans, analysis.commandsWith(Kind.CLOCK, Kind.IDENTITY, Kind.ORDER), Distrust.UNTIL_TRIED);
+        distrust(beans, analysis.commandsWith(Kind.RANDOM), Distrust.ALWAYS);
         settingValues = analysis.settingValues();
         fieldsOfOtherCode = analysis.fieldsOfOtherCode();
         List<Finding> findings = new ArrayList<>(analysis.findings());

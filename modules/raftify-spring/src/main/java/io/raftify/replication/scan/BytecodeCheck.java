@@ -29,6 +29,9 @@ final class BytecodeCheck {
     /** With more there is enough to read. */
     private static final int MOST_LINES = 100;
 
+    private static final String USE_A_METHOD =
+            "Make the field private, and call a method of its bean that is neither private nor final, such as a @ReplicatedQuery that returns the field.";
+
     private final Consumer<String> skipped;
 
     private final ApplicationAnalysis analysis;
@@ -66,17 +69,11 @@ final class BytecodeCheck {
         analysis.follow(application);
         for (CheckedBean bean : all) {
             Set<String> places = analysis.proxyFields().get(bean.type());
+            Set<String> doubtful = analysis.doubtfulProxyFields().get(bean.type());
             if (places != null) {
-                refusals.add(
-                        bean.refused(
-                                null,
-                                places.stream()
-                                        .limit(MOST_LINES)
-                                        .collect(Collectors.joining(
-                                                "\n  - ",
-                                                "Code uses a field of an injected bean. Spring injects a proxy, whose own fields are always null or zero:\n  - ",
-                                                "\n")),
-                                "Make the field private, and call a method of its bean that is neither private nor final, such as a @ReplicatedQuery that returns the field."));
+                refusals.add(bean.refused(null, describeProxyFields(places), USE_A_METHOD));
+            } else if (doubtful != null) {
+                log.warn("Replicated bean '{}': {}{}", bean.name(), describeProxyFields(doubtful), USE_A_METHOD);
             }
             List<String> unfit = analysis.unfitDerivedFields(bean.type());
             if (!unfit.isEmpty()) {
@@ -100,6 +97,15 @@ final class BytecodeCheck {
                 }
             }
         }
+    }
+
+    private static String describeProxyFields(Set<String> places) {
+        return places.stream()
+                .limit(MOST_LINES)
+                .collect(Collectors.joining(
+                        "\n  - ",
+                        "Code uses a field of an injected bean. Spring injects a proxy, whose own fields are always null or zero:\n  - ",
+                        "\n"));
     }
 
     private void skip(CheckedBean bean, String cause, String action) {

@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.bytecode.DefensiveCopies;
+import io.raftify.replication.bytecode.RecordCode;
 import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.UnfitTypeException;
@@ -123,7 +123,7 @@ final class ValueTypes {
         }
         if (!COPYABLE.contains(field.getType()) || ValueCopies.freezesCollectionsOf(owner)) {
             check(component.type(), place, owner);
-        } else if (DefensiveCopies.protect(field)) {
+        } else if (RecordCode.copiesDefensively(field)) {
             checkElements(component.type(), place, owner);
         } else {
             throw new UnfitMapException(

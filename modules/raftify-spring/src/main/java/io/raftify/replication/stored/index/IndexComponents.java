@@ -1,14 +1,13 @@
 package io.raftify.replication.stored.index;
 
-import io.raftify.replication.bytecode.GeneratedEquals;
-import io.raftify.replication.bytecode.PlainConstructor;
+import io.raftify.replication.bytecode.RecordCode;
+import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.KeyType;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -62,11 +61,11 @@ public final class IndexComponents {
         Keys.components(index).forEach(component -> checkType(index, component));
         try {
             checkCode(index);
-        } catch (IOException unreadable) {
+        } catch (UnknownReachException unreadable) {
             log.warn(
                     "The index {} is not checked, because its class file cannot be read: {}. Make sure that its constructor changes no component.",
                     index.getName(),
-                    unreadable.toString());
+                    unreadable.getMessage());
         }
     }
 
@@ -115,16 +114,16 @@ public final class IndexComponents {
     }
 
     /** Entries are indexed without running any code of the record, so a lookup would miss what that code makes equal. */
-    private static void checkCode(Class<?> index) throws IOException {
+    private static void checkCode(Class<?> index) {
         String fix = "To search by a normalized form, such as lower case, store that form in a component of the value.";
-        String changed = PlainConstructor.changedField(index, Keys.components(index));
+        String changed = RecordCode.changedField(Keys.components(index));
         if (changed != null) {
             throw rejected(
                     index,
                     "its constructor assigns '" + changed + "', but entries are indexed as they are stored",
                     "Remove the assignment. " + fix);
         }
-        if (!GeneratedEquals.isIn(index)) {
+        if (!RecordCode.hasGeneratedEquals(index)) {
             // The Kotlin compiler's method looks handwritten too, so it is tried as that of a key is.
             try {
                 var unused = new KeyType(ResolvableType.forClass(index));

@@ -1,6 +1,6 @@
 package io.raftify.replication.stored.keys;
 
-import io.raftify.replication.bytecode.GeneratedEquals;
+import io.raftify.replication.bytecode.RecordCode;
 import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.RecordChecks;
@@ -86,7 +86,7 @@ public final class KeyType {
             checkClass();
         }
         constructor = composite ? Keys.constructor(raw) : null;
-        ownEquals = composite && !GeneratedEquals.isIn(raw);
+        ownEquals = composite && !RecordCode.hasGeneratedEquals(raw);
         if (ownEquals) {
             checkEquals();
         }
