@@ -18,7 +18,8 @@ http:
   actuatorPath: /actuator
 
 members:
-  # Run `raftify remove` before you lower this.
+  # Lower this by one at a time, and then run `raftify remove` for the stopped pod.
+  # From two members to one, run `raftify remove` first.
   replicas: 3
   # The first pods create the cluster, and must be a majority at the installation. The others join it.
   founders: 3

@@ -63,8 +63,9 @@ record RaftifyProperties(
      * @param maxPending Commands in flight beyond which new ones are refused as overload.
      * @param maxPendingBytes Bytes of commands in flight beyond which new ones are refused as overload.
      * @param maxSize Largest encoded command.
-     * @param atomic Whether every command that this member proposes is rolled back if it throws. The whole state is then
-     *     copied before each command. By default only commands declared atomic are.
+     * @param atomic Whether every command that this member proposes is rolled back if it throws. Heap state that the
+     *     command may change is then copied before it runs; stored maps are not copied. By default, only commands that are
+     *     declared atomic are rolled back.
      */
     record Proposal(
             @DefaultValue("5s") Duration timeout,

@@ -24,7 +24,8 @@ import java.lang.annotation.Target;
  * had when the application started; data of a field that no longer exists parks the member until the rename is
  * declared with {@link #formerly()}, or the removal with {@code raftify.state.discard}. A field of
  * another type reads what can be read as the new type without loss, such as an {@code int} as a {@code long}; else the
- * member stops and says so. Within a record or class a field that is not in the snapshot is null or zero.
+ * member stops and says so. Within a class that has a no-argument constructor, a field that is not in the snapshot gets
+ * its initial value. Within a Java record or any other Java class, such a field is null or zero.
  *
  * <p>A nested collection keeps its comparator if that is the natural order, {@code String.CASE_INSENSITIVE_ORDER}, or
  * the reverse of either. It also keeps a comparator in a {@code static final} field of a class that is used in the

@@ -46,8 +46,9 @@ public final class OutcomeUnknownException extends RaftException {
     }
 
     /**
-     * Asks the cluster what became of the command. If it was not applied by then, it never will be. May be called again, and
-     * then says the same.
+     * Asks the cluster what became of the command. On a member, a command that was not applied by then never will be.
+     * <b>On a client, this method sends the command again</b>, so a command that has not run yet runs now. In both cases,
+     * the command is applied at most once. The method may be called again.
      *
      * @return what the command's method returned
      * @throws ProposalRejectedException if it was not applied; it may be called again

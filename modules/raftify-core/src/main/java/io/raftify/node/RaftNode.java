@@ -484,7 +484,9 @@ public interface RaftNode extends AutoCloseable {
      * @param timeout from now, greater than zero
      * @return completes with true when all members serve, or false if nothing had to change; or exceptionally with {@link
      *     ProposalRejectedException}, as when this member has diverged and another voter has not, or with {@link
-     *     OutcomeUnknownException} while a repair is in progress or a member is unreachable
+     *     OutcomeUnknownException} while a repair is in progress or a member is unreachable. <b>A {@code
+     *     ProposalRejectedException} does not always mean that nothing changed.</b> If its message says that this member's
+     *     state counts, the choice has taken effect, but a repair has failed. Fix the cause and repeat the call.
      * @since 0.1.0
      */
     default CompletableFuture<Boolean> trust(Duration timeout) {

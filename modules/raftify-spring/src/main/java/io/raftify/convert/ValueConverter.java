@@ -17,9 +17,12 @@ package io.raftify.convert;
  * meaning of stored values, add the {@link io.raftify.annotation.Formerly} annotation that the error shows.
  *
  * <p>raftify converts each value back, and compares the result with the original by {@code equals}, by the stored form
- * and by the nested properties. If the class has no {@code equals}, it compares all fields. A difference in a private
- * or transient field, in an {@code Iterable} or inside a JDK object raises the warning {@code inexactValues}. Any other
- * difference rejects the value. These losses go unnoticed, unless {@code equals} sees them:
+ * and by the nested properties. If the class has no {@code equals}, it compares all fields. A field is a property if it
+ * is final or has a setter, and also is scalar, is public or has a getter. For example, a {@code private final int} is a
+ * property. A difference in a transient field, in a field that is no property, in an {@code Iterable} or inside a JDK object
+ * raises the warning {@code inexactValues}. Any other difference rejects the value.
+ *
+ * <p>These losses go unnoticed, unless {@code equals} sees them:
  *
  * <ul>
  *   <li>A field that is named as a cache, or is filled on first use.

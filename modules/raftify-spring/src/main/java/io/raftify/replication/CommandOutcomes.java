@@ -22,8 +22,9 @@ public final class CommandOutcomes {
     }
 
     /**
-     * What became of a command. If it was not applied by now, it never will be. Waits for the cluster, at most as long as
-     * the caller of a command.
+     * Finds out what became of a command. On a member, a command that was not applied by now never will be. <b>On a client,
+     * this method sends the command again</b>, so a command that has not run yet runs now. In both cases, the command is
+     * applied at most once. The method waits for the cluster at most as long as the caller of a command.
      *
      * @param commandId as {@link OutcomeUnknownException#commandId()} gave it
      * @return what the command's method returned

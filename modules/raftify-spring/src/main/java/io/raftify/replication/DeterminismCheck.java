@@ -6,7 +6,7 @@ package io.raftify.replication;
  * that are called past their proxy are refused whatever is chosen here.
  */
 public enum DeterminismCheck {
-    /** Nothing is looked for. */
+    /** No finding is reported. The bytecode is still checked for mistakes that fail the start at every level. */
     OFF,
     /** Each finding is a warning in the log. */
     WARN,

@@ -304,7 +304,9 @@ public final class NestedAdvice {
                 : "Commands call methods with advice such as @Async, @Transactional, @Cacheable or @Validated: "
                         + needingRules.stream().limit(5).collect(Collectors.joining(", ")) + ". Below format level "
                         + FormatFeature.NESTED_ADVICE.level()
-                        + ", it can repeat their work or make members differ. Run 'raftify upgrade'.";
+                        + ", it can repeat their work or make members differ. Run 'raftify upgrade'."
+                        + " If raftify.compatibility=preview-4 or raftify.format.max-level limits the level, first adapt"
+                        + " those commands and set raftify.format.max-level=4 on every member.";
     }
 
     private static List<Advised> layers(Object bean) {

@@ -166,8 +166,8 @@ public final class Divergence {
                 + (why.contains(NO_MAJORITY)
                         ? ". Choose the member whose state counts, run 'raftify trust' on it, then fix the cause"
                         : why.contains(ANSWERED)
-                                ? ". Stop the calls that differ, then run 'raftify trust' on the leader"
-                                : ". Fix the cause, then run 'raftify repair' on that member. If most members have stopped, run 'raftify trust' on the leader");
+                                ? ". Stop the calls that differ, then run 'raftify trust' on a member that still serves"
+                                : ". Fix the cause, then run 'raftify repair' on that member. If most members have stopped, run 'raftify trust' on one that still serves");
         reason = withAction;
         condemn.accept(withAction);
     }

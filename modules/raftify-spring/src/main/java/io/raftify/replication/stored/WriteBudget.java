@@ -170,7 +170,7 @@ public final class WriteBudget implements AutoCloseable {
         exceeded = true;
         if (consequence == Consequence.WARNING) {
             log.warn(
-                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} After 'raftify upgrade', such a command is rejected, except with {}.",
+                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} From format level 3, which 'raftify upgrade' enables, such a command is rejected. The setting {} exempts it only from level 4.",
                     command,
                     field,
                     cause,

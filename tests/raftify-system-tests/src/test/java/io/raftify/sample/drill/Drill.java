@@ -22,7 +22,7 @@ public final class Drill {
               --jar                  the packaged sample              (target/sample-app.jar)
               --jvm-options          of the members, in one word      (-Xmx512m)
             and without a value:
-              --strict               failover: standing still longer than twice the largest election timeout is a failure
+              --strict               failover: fail if calls pause for more than four election timeouts (4 s by default)
             """;
 
     private Drill() {}
