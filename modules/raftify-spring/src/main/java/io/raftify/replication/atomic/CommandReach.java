@@ -3,10 +3,10 @@ package io.raftify.replication.atomic;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.advice.CommandAwareAdvisor;
+import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.CallGraph;
 import io.raftify.replication.bytecode.CallGraph.Access;
 import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.FrameworkClasses;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.CommandAwareClock;
@@ -70,7 +70,7 @@ public final class CommandReach {
 
     private final IdentityHashMap<Object, BeanFootprint> byTarget = new IdentityHashMap<>();
     private final CallGraph code;
-    private final FrameworkClasses framework;
+    private final ApplicationCode application;
     private final Set<String> reached = new TreeSet<>();
     private final Set<String> fields = new TreeSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -87,15 +87,15 @@ public final class CommandReach {
     private boolean reachesStreamedState;
     private boolean usesMutableField;
 
-    private CommandReach(List<BeanFootprint> beans, ClassFiles files, FrameworkClasses framework) {
-        this.framework = framework;
+    private CommandReach(List<BeanFootprint> beans, ClassFiles files, ApplicationCode application) {
+        this.application = application;
         beans.forEach(bean -> byTarget.put(bean.bean().target(), bean));
         this.code = new CallGraph(files, this::access);
     }
 
     /** Finds the beans that the command can reach, or throws {@link UnknownReachException} if it may be any bean. */
     public static Result of(Object target, ReplicatedMethod method, List<BeanFootprint> beans, ClassFiles files) {
-        CommandReach reach = new CommandReach(beans, files, FrameworkClasses.forBean(method.beanClass()));
+        CommandReach reach = new CommandReach(beans, files, new ApplicationCode(List.of(method.beanClass())));
         reach.addObject(target);
         method.argumentTypes().forEach(type -> reach.addArgument(ResolvableType.forType(type)));
         reach.code.call(method.method());
@@ -312,7 +312,7 @@ public final class CommandReach {
                 && (type.isArray()
                         || type.isHidden()
                         || LibraryCode.contains(type)
-                        || framework.contains(type.getName())
+                        || application.isFramework(type.getName())
                         || isOpaque(type.getSuperclass()));
     }
 

@@ -122,7 +122,7 @@ public final class ApplicationAnalysis {
             // These two checks guess where to look, so what they cannot read is no gap.
             Collaborators beyond = new Collaborators(files, application, code, state, ignored -> {});
             checkInitializers(beyond.reachOf(initializers(state, commands)));
-            checkProxyFields(new ProxyFieldRule(files, application, code), commands, queries, beyond);
+            checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond);
 
             settingValues = new SettingValues(commands, settings).read();
             if (unread.isEmpty() && !inputs.leavesTheCallGraph()) {

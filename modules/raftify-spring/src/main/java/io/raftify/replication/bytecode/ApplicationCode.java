@@ -1,12 +1,15 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Type;
 import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -21,27 +24,38 @@ public final class ApplicationCode {
 
     private static final String RAFTIFY = "io.raftify.";
 
-    /** Matches the prefix and the next segment. That namespace is the application's if a replicated bean is in it. */
+    private static final Pattern FRAMEWORK = Pattern.compile(
+            "(javax?|jdk|sun|jakarta|kotlin|scala|groovy|org\\.springframework|io\\.raftify\\.annotation)\\.");
     private static final Pattern LIBRARY = Pattern.compile(
             "(ch\\.qos|feign|kotlinx|lombok|okhttp3|okio|reactor|redis|retrofit2|tools\\.jackson"
                     + "|software\\.amazon|it\\.unimi|net\\.bytebuddy"
                     + "|com\\.(alipay|amazonaws|fasterxml|github\\.benmanes|google|ibm\\.icu|mongodb|querydsl|rabbitmq|sun|zaxxer)"
                     + "|io\\.(github\\.(bucket4j|oshai|resilience4j)|grpc|lettuce|micrometer|netty|opentelemetry|prometheus|r2dbc|reactivex|vavr)"
                     + "|org\\.(aopalliance|apache|aspectj|assertj|awaitility|bouncycastle|codehaus|eclipse|hibernate|jacoco|javamoney|jboss|jdbi|joda"
-                    + "|jooq|json|junit|mapstruct|mockito|modelmapper|mybatis|reactivestreams|redisson|slf4j|threeten|yaml))\\.([^.]+\\.)?");
+                    + "|jooq|json|junit|mapstruct|mockito|modelmapper|mybatis|reactivestreams|redisson|slf4j|threeten|yaml))\\.");
 
-    private final FrameworkClasses framework;
-    private final FrameworkClasses libraries;
+    /**
+     * A namespace is one of these prefixes and the next segment. It belongs to the application if a replicated bean is in it, as Spring's
+     * samples are in {@code org.springframework.samples}.
+     */
+    private static final Pattern NAMESPACE =
+            Pattern.compile("(" + FRAMEWORK.pattern() + "|" + LIBRARY.pattern() + ")([^.]+\\.)?");
+
+    private static final Pattern ANNOTATION =
+            Pattern.compile("Lio/raftify/\\w+/(Replicated" + "(Command|Query|State|Timer)|Leader(Effect|Only));");
+
+    private final Set<String> namespaces = new HashSet<>();
     private final Set<List<String>> roots = new HashSet<>();
     private final Set<String> sources = new HashSet<>();
     private final Map<Class<?>, Boolean> known = new ConcurrentHashMap<>();
 
     /** Takes the classes of the replicated beans. */
     public ApplicationCode(Collection<Class<?>> beans) {
-        framework = FrameworkClasses.forBeans(beans);
-        libraries = new FrameworkClasses(LIBRARY, beans.stream());
         for (Class<?> bean : beans) {
-
+            Classes.withSupertypes(bean)
+                    .filter(level -> level == bean
+                            || (FRAMEWORK.matcher(level.getName()).lookingAt() && hasRaftifyAnnotations(level)))
+                    .forEach(level -> namespaces.add(namespaceOf(level.getName())));
             Classes.withSupertypes(bean)
                     .filter(level -> level == bean || !level.getName().startsWith(RAFTIFY))
                     .forEach(level -> {
@@ -77,6 +91,26 @@ public final class ApplicationCode {
 
     /** Judges by the binary or internal name alone, without loading the class. */
     boolean isLibrary(String name) {
-        return framework.contains(name) || libraries.contains(name);
+        String namespace = namespaceOf(name);
+        return !namespace.isEmpty() && !namespaces.contains(namespace);
+    }
+
+    /** Whether the class with this binary or internal name belongs to Spring or the platform. */
+    public boolean isFramework(String name) {
+        return isLibrary(name) && FRAMEWORK.matcher(namespaceOf(name)).lookingAt();
+    }
+
+    /** Reads the class file, so it also works for a class whose members refer to missing classes. */
+    public static boolean hasRaftifyAnnotations(Class<?> type) {
+        return !LibraryCode.contains(type)
+                && ClassFiles.bytes(Type.getInternalName(type), type)
+                        .map(file -> new String(file, StandardCharsets.ISO_8859_1))
+                        .filter(ANNOTATION.asPredicate())
+                        .isPresent();
+    }
+
+    private static String namespaceOf(String name) {
+        Matcher matcher = NAMESPACE.matcher(name.replace('/', '.'));
+        return matcher.lookingAt() ? matcher.group() : "";
     }
 }

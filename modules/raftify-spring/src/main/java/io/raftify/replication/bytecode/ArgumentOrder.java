@@ -2,20 +2,15 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
-import io.raftify.asm.tree.AbstractInsnNode;
-import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
-import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -56,7 +51,7 @@ public final class ArgumentOrder {
             Set.of("iterator", "stream", "forEach", "toArray", "toString", "containsAll", "containsValue");
     private static final Pattern COPIES = Pattern.compile("java/util/\\w*(Set|Map|List) (<init>|copyOf|addAll|putAll)");
 
-    private final Map<AbstractInsnNode, Site> sites = new HashMap<>();
+    private final ClassFiles files = new ClassFiles();
     private final Class<?> beanClass;
 
     /** The class of the parameter, if reading it in order is exempt too. */
@@ -94,15 +89,10 @@ public final class ArgumentOrder {
 
     /** The operand is the argument's position in a call, where a receiver comes first. */
     private boolean methodIgnoresOrder(Method method, int operand) {
-        if (!visited.add(List.of(method, operand))) {
-            return true;
-        }
-        ClassNode owner = ClassFiles.withoutLines(method.getDeclaringClass());
-        MethodNode code = Instructions.methods(owner, Classes.signature(method))
-                .findFirst()
-                .orElseThrow();
-        return code.instructions.size() > 0
-                && new Code(owner, code, sites).acceptsAllUses(Code.argument(operand), this::ignoresOrder);
+        return !visited.add(List.of(method, operand))
+                || files.code(method)
+                        .anyMatch(code -> !code.sites().isEmpty()
+                                && code.acceptsAllUses(Code.argument(operand), this::ignoresOrder));
     }
 
     private boolean ignoresOrder(Site use, int operand) {
@@ -141,7 +131,7 @@ public final class ArgumentOrder {
         return operand == 1
                 && ADDITIONS.contains(call.name())
                 && !call.receiver().insns.isEmpty()
-                && call.receiver().insns.stream().allMatch(this::isKnownTarget);
+                && files.sources(call.receiver()).allMatch(this::isKnownTarget);
     }
 
     private boolean reads(Call call, int operand, Class<?> parameter) {
@@ -166,20 +156,16 @@ public final class ArgumentOrder {
         return call.owner().startsWith("java/") && ITERATIONS.contains(call.name());
     }
 
-    private boolean isKnownTarget(AbstractInsnNode source) {
-        if (source instanceof TypeInsnNode created) {
+    private boolean isKnownTarget(Site site) {
+        if (site.instruction() instanceof TypeInsnNode created) {
             return HASHED.contains(created.desc);
         }
-        Site site = Objects.requireNonNull(sites.get(source));
-        if (!(source instanceof FieldInsnNode read)
+        if (!(site.instruction() instanceof FieldInsnNode read)
                 || read.getOpcode() != Opcodes.GETFIELD
                 || !site.code().isThis(site.operand(0))) {
             return false;
         }
-        Field field = from(read.owner)
-                .flatMap(owner -> Stream.ofNullable(ReflectionUtils.findField(owner, read.name)))
-                .findFirst()
-                .orElse(null);
+        Field field = ReflectionUtils.findField(Classes.load(beanClass, read.owner), read.name);
         if (field != null) {
             addedTo.add(field);
         }
@@ -192,17 +178,13 @@ public final class ArgumentOrder {
         return overridable ? find(Type.getInternalName(beanClass), call) : named;
     }
 
+    /** Searches the class with this internal name and its superclasses, if the bean extends it. */
     private @Nullable Method find(String owner, Call call) {
-        return from(owner)
+        return Classes.withSupertypes(beanClass)
+                .filter(type -> !type.isInterface())
+                .dropWhile(type -> !Type.getInternalName(type).equals(owner))
                 .flatMap(type -> Classes.declared(type, call.name() + call.descriptor()))
                 .findFirst()
                 .orElse(null);
-    }
-
-    /** The class with this internal name and its superclasses, if the bean extends it. */
-    private Stream<Class<?>> from(String owner) {
-        return Classes.withSupertypes(beanClass)
-                .filter(type -> !type.isInterface())
-                .dropWhile(type -> !Type.getInternalName(type).equals(owner));
     }
 }

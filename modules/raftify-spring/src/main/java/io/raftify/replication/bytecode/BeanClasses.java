@@ -45,12 +45,11 @@ final class BeanClasses {
         this.bean = bean;
         this.files = files;
         this.application = new ApplicationCode(List.of(bean));
-        FrameworkClasses framework = FrameworkClasses.forBean(bean);
         this.ownForm = ownForm.isAssignableFrom(bean) ? ownForm : null;
         Classes.withSupertypes(bean).forEach(each -> {
             String name = Type.getInternalName(each);
             supertypes.put(name, each);
-            if (each != ownForm && !framework.contains(name)) {
+            if (each != ownForm && !application.isFramework(name)) {
                 own.put(name, each);
                 for (Method method : each.getDeclaredMethods()) {
                     if (!method.getName().endsWith(KotlinCode.SUSPEND_BODY)) {

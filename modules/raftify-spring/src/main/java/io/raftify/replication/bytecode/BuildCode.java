@@ -78,7 +78,6 @@ public final class BuildCode {
     private final Predicate<Object> isBean;
     private final Context context;
     private final ApplicationCode application;
-    private final FrameworkClasses framework;
 
     /** The file names of the libraries that the application's classes name, which include their versions. */
     private final Set<String> libraries = new TreeSet<>();
@@ -104,9 +103,9 @@ public final class BuildCode {
         this.isBean = object -> context.isSingleton(unwrap.apply(object));
         List<Class<?>> types =
                 beans.stream().<Class<?>>map(ClassUtils::getUserClass).toList();
-        framework = FrameworkClasses.forBeans(types);
         application = new ApplicationCode(types);
-        types.forEach(type -> beanRoots.add(rootOf(type, type.getName().replace('.', '/'))));
+        types.forEach(
+                type -> beanRoots.add(CodeFingerprint.root(type, type.getName().replace('.', '/'))));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> pending = new ArrayDeque<>(beans);
         types.stream().flatMap(context::subtypesIn).forEach(pending::add);
@@ -202,8 +201,8 @@ public final class BuildCode {
             if (!named.add(name)) {
                 continue;
             }
-            if (application.isLibrary(name) && !framework.contains(name)) {
-                JAR.matcher(rootOf(first, name))
+            if (application.isLibrary(name) && !application.isFramework(name)) {
+                JAR.matcher(CodeFingerprint.root(first, name))
                         .results()
                         .reduce((outer, inner) -> inner)
                         .ifPresent(jar -> libraries.add(jar.group()));
@@ -220,11 +219,7 @@ public final class BuildCode {
     private boolean isApplication(Class<?> user, String name) {
         return !name.startsWith("[")
                 && !application.isLibrary(name)
-                && (!name.startsWith("io/raftify/") || beanRoots.contains(rootOf(user, name)));
-    }
-
-    private static String rootOf(Class<?> user, String name) {
-        return String.valueOf(CodeFingerprint.root(user, name));
+                && (!name.startsWith("io/raftify/") || beanRoots.contains(CodeFingerprint.root(user, name)));
     }
 
     private static void addNames(byte[] bytes, Deque<String> names) {

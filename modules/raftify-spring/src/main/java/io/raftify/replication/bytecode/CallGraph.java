@@ -188,8 +188,7 @@ public final class CallGraph {
             boolean createsConstants =
                     owner.isEnum() && !Modifier.isStatic(field.getModifiers()) && method.name.equals("<clinit>");
             List<AbstractInsnNode> all = List.of(method.instructions.toArray());
-            if (all.stream().noneMatch(CallGraph::mayCreateCallback)
-                    || (!createsConstants && all.stream().noneMatch(each -> FieldStatements.uses(each, field)))) {
+            if (!createsConstants && all.stream().noneMatch(each -> FieldStatements.uses(each, field))) {
                 continue;
             }
             for (AbstractInsnNode instruction :
@@ -197,13 +196,6 @@ public final class CallGraph {
                 holdCallback(new Access(field, false), new Callback(new Body(owner, method), instruction));
             }
         }
-    }
-
-    private static boolean mayCreateCallback(AbstractInsnNode instruction) {
-        return instruction instanceof InvokeDynamicInsnNode
-                || (instruction instanceof TypeInsnNode created
-                        && created.getOpcode() == Opcodes.NEW
-                        && !created.desc.startsWith("java/"));
     }
 
     private void holdCallback(Node holder, Callback callback) {

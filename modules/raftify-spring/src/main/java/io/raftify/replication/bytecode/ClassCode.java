@@ -187,16 +187,8 @@ public final class ClassCode {
     /** Whether a method without parameters tests the field for null or zero, assigns it and returns a value; false if that is unknown. */
     public static boolean isFilledOnFirstUse(Field field) {
         return !Modifier.isFinal(field.getModifiers())
-                && readableMethods(field.getDeclaringClass())
+                && ClassFiles.readableMethods(field.getDeclaringClass())
                         .anyMatch(method -> method.desc.matches("\\(\\)[^V].*") && fills(method, field.getName()));
-    }
-
-    private static Stream<MethodNode> readableMethods(Class<?> type) {
-        try {
-            return ClassFiles.withoutLines(type).methods.stream();
-        } catch (UnknownReachException unreadable) {
-            return Stream.empty();
-        }
     }
 
     private static boolean fills(MethodNode method, String field) {
@@ -221,7 +213,7 @@ public final class ClassCode {
     public static boolean hasFluentMutator(Class<?> type) {
         return Classes.hierarchy(type)
                 .takeWhile(each -> each.getClassLoader() != null)
-                .flatMap(ClassCode::readableMethods)
+                .flatMap(ClassFiles::readableMethods)
                 .anyMatch(ClassCode::isFluentMutator);
     }
 

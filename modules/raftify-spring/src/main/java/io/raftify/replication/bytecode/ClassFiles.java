@@ -9,6 +9,7 @@ import io.raftify.asm.tree.analysis.SourceValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,14 @@ public final class ClassFiles {
         return codes.computeIfAbsent(method, unused -> new Code(owner, method, sites));
     }
 
+    /** Empty if the method's class has no file. */
+    Stream<Code> code(Method method) {
+        Class<?> owner = method.getDeclaringClass();
+        return Stream.ofNullable(find(Type.getInternalName(owner), owner))
+                .flatMap(file ->
+                        Instructions.methods(file, Classes.signature(method)).map(each -> code(file, each)));
+    }
+
     /** The instructions and arguments that a value comes from in its own method. */
     Stream<Site> sources(SourceValue value) {
         return value.insns.stream().map(sites::get).filter(Objects::nonNull);
@@ -108,6 +117,15 @@ public final class ClassFiles {
 
     static ClassNode withoutLines(String internalName, Class<?> user) {
         return require(internalName, () -> read(internalName, user, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES));
+    }
+
+    /** The methods {@linkplain #withoutLines(Class) without lines}; empty if the class has no readable file. */
+    static Stream<MethodNode> readableMethods(Class<?> type) {
+        try {
+            return withoutLines(type).methods.stream();
+        } catch (UnknownReachException unreadable) {
+            return Stream.empty();
+        }
     }
 
     private static Optional<ClassNode> read(String internalName, Class<?> user, int options) {

@@ -210,19 +210,13 @@ final class Code {
         return Classes.simpleName(owner.name);
     }
 
-    boolean isLambda() {
-        return is(Opcodes.ACC_SYNTHETIC) && method.name.startsWith("lambda$");
-    }
-
     /** For example {@code reserve(String, int)}; with the class, unless it is {@code own}. */
     String describe(boolean own) {
-        if (isLambda()) {
-            String creator = method.name.split("\\$")[1];
-            return "a lambda in " + (creator.equals("new") ? "a constructor or initialiser" : creator);
-        }
-        if (kotlin && method.name.contains("$lambda$")) {
-            String creator = method.name.substring(0, method.name.indexOf("$lambda$"));
-            return "a lambda in " + (creator.startsWith("_init_") ? "a constructor or initialiser" : creator);
+        boolean javaLambda = is(Opcodes.ACC_SYNTHETIC) && method.name.startsWith("lambda$");
+        if (javaLambda || (kotlin && method.name.contains("$lambda$"))) {
+            String creator =
+                    javaLambda ? method.name.split("\\$")[1] : method.name.split("\\$lambda\\$")[0];
+            return "a lambda in " + (creator.matches("new|_init_.*") ? "a constructor or initialiser" : creator);
         }
         if (KotlinCode.isAnonymous(owner)) {
             return "a lambda or object expression";

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +39,7 @@ public final class CodeFingerprint {
     private static void add(Class<?> bean, CRC32C checksum) {
         String first = bean.getName().replace('.', '/');
         String root = root(bean, first);
-        if (root == null) {
+        if (root.isEmpty()) {
             return;
         }
         Set<String> seen = new HashSet<>(Set.of(first));
@@ -55,11 +54,11 @@ public final class CodeFingerprint {
         }
     }
 
-    /** The jar or directory that holds the class; null if it has no file. */
-    static @Nullable String root(Class<?> bean, String name) {
+    /** The jar or directory that holds the class; empty if it has no file. */
+    static String root(Class<?> bean, String name) {
         URL file = bean.getResource("/" + name + ".class");
         if (file == null) {
-            return null;
+            return "";
         }
         String root = file.toString();
         for (long segments = name.chars().filter(each -> each == '/').count() + 1; segments > 0; segments--) {

@@ -114,13 +114,9 @@ record Collaborators(
                                 && !Map.class.isAssignableFrom(raw));
     }
 
+    /** A collection of any other library might load its content. */
     @Override
     public Collection<?> contentOf(Object container) {
-        return elementsOf(container);
-    }
-
-    /** A collection of any other library might load its content. */
-    static Collection<?> elementsOf(Object container) {
         boolean plain =
                 container.getClass().getName().matches("(\\[|java\\.util\\.|com\\.google\\.common\\.collect\\.).*");
         try {

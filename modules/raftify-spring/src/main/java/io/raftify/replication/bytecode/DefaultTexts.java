@@ -38,17 +38,16 @@ final class DefaultTexts {
         }
     }
 
-    /** The calls whose default texts the value may contain, each with the name of the object's type. */
-    Map<Site, String> in(SourceValue value) {
-        if (conversions.isEmpty()) {
-            return Map.of();
+    /** Reports the calls whose default texts a stored value may contain. */
+    void check(SourceValue stored, Findings findings) {
+        if (!conversions.isEmpty()) {
+            new Trace(reach, stored)
+                    .originsBy(call -> call.is(KEEPS_TEXT) ? call.arguments() : List.of()).stream()
+                            .filter(conversions::containsKey)
+                            .distinct()
+                            .forEach(
+                                    call -> findings.add(Cause.DEFAULT_TEXT, call, conversions.getOrDefault(call, "")));
         }
-        Map<Site, String> found = new HashMap<>();
-        new Trace(reach, value)
-                .originsBy(call -> call.is(KEEPS_TEXT) ? call.arguments() : List.of()).stream()
-                        .filter(conversions::containsKey)
-                        .forEach(call -> found.put(call, conversions.get(call)));
-        return found;
     }
 
     /** The default text contains the hash code, so a class with its own {@code hashCode} has a stable one. */

@@ -70,10 +70,7 @@ final class HashOrder {
         if (site instanceof Call call && call.is(IMMUTABLE)) {
             return Stream.of("an immutable " + call.type());
         }
-        if (site instanceof Call call && call.is(COLLECTED)) {
-            return Stream.of(call.name().endsWith("Set") ? "a HashSet" : "a HashMap");
-        }
-        if (site instanceof Call call && call.is(KOTLIN_TABLE)) {
+        if (site instanceof Call call && (call.is(COLLECTED) || call.is(KOTLIN_TABLE))) {
             return Stream.of(call.name().contains("Set") ? "a HashSet" : "a HashMap");
         }
         String made = site instanceof Call call

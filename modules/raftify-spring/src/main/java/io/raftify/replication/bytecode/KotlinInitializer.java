@@ -115,8 +115,6 @@ public final class KotlinInitializer {
 
     private void analyze(Class<?> type, Field field) {
         Class<?> owner = field.getDeclaringClass();
-        List<Parameter> parameters = parametersOf(owner);
-        int parameter = parameters.stream().map(Parameter::name).toList().indexOf(field.getName());
         List<AbstractInsnNode> expression = List.of();
         int assignments = 0;
         for (MethodNode constructor : initializingConstructors(owner)) {
@@ -135,9 +133,9 @@ public final class KotlinInitializer {
         }
         assigned = assignments > 0;
         boolean plain = assignments == 1;
-        if (parameter >= 0) {
+        if (slots(parametersOf(owner)).containsValue(field.getName())) {
             plain &= type == owner && expression.size() == 1 && expression.get(0) instanceof VarInsnNode;
-            expression = parameters.get(parameter).hasDefault() ? defaultOf(owner, parameter) : List.of();
+            expression = defaultOf(owner, field.getName());
             add(owner, expression);
             required = type == owner && expression.isEmpty();
             for (Class<?> level = type; level != owner; level = Objects.requireNonNull(level.getSuperclass())) {
@@ -163,12 +161,7 @@ public final class KotlinInitializer {
             List<AbstractInsnNode> body = InitializerCode.instructions(constructor);
             add(level, body.subList(0, superCall(level, body)));
         }
-        List<Parameter> parameters = parametersOf(level);
-        for (int i = 0; i < parameters.size(); i++) {
-            if (parameters.get(i).name().equals(name) && parameters.get(i).hasDefault()) {
-                add(level, defaultOf(level, i));
-            }
-        }
+        add(level, defaultOf(level, name));
     }
 
     private static List<Parameter> parametersOf(Class<?> type) {
@@ -194,9 +187,13 @@ public final class KotlinInitializer {
         return -1;
     }
 
-    /** A synthetic constructor takes bit masks of the omitted arguments, and has one branch for each default. */
-    private List<AbstractInsnNode> defaultOf(Class<?> type, int parameter) {
+    /** Empty if there is no default. A synthetic constructor takes bit masks of the omitted arguments, and has one branch for each default. */
+    private List<AbstractInsnNode> defaultOf(Class<?> type, String name) {
         List<Parameter> parameters = parametersOf(type);
+        int parameter = parameters.stream().map(Parameter::name).toList().indexOf(name);
+        if (parameter < 0 || !parameters.get(parameter).hasDefault()) {
+            return List.of();
+        }
         StringBuilder descriptor = new StringBuilder("(");
         parameters.forEach(each -> descriptor.append(Type.getDescriptor(each.type())));
         descriptor.append("I".repeat(Math.floorDiv(parameters.size() - 1, Integer.SIZE) + 1));

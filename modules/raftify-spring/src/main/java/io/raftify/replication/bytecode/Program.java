@@ -67,15 +67,13 @@ final class Program {
                 targets.put(call, target);
                 callers.add(target, call);
             }
-            calledBack(call);
-        } else if (site.opcode() == Opcodes.GETSTATIC) {
-            singletonMethods(site);
         } else if (site.isAssignment()) {
             FieldNode field = classes.field((FieldInsnNode) site.instruction());
             if (field != null) {
                 assignments.add(field, site);
             }
         }
+        calledBack(site);
     }
 
     BeanClasses classes() {
@@ -164,28 +162,26 @@ final class Program {
     }
 
     private Stream<Code> runBy(Site site) {
-        if (site instanceof Call call) {
-            return Stream.concat(Stream.ofNullable(target(call)), calledBack(call).stream());
-        }
-        return site.opcode() == Opcodes.GETSTATIC ? singletonMethods(site).stream() : Stream.empty();
+        Code called = site instanceof Call call ? target(call) : null;
+        return Stream.concat(Stream.ofNullable(called), calledBack(site).stream());
     }
 
-    /** Methods of a new object that has the bean, such as one of an inner class: others call them. */
-    private List<Code> calledBack(Call call) {
-        ClassNode type =
-                call.name().equals("<init>") && !classes.isOwn(call.owner()) ? classes.find(call.owner()) : null;
-        boolean hasBean =
-                type != null && call.passedAs(classes::isOwn).findAny().isPresent();
+    /**
+     * Methods of a new object that has the bean, such as one of an inner class: others call them. Kotlin keeps a function reference that
+     * captures nothing in a static field, so reading that field counts as creating it.
+     */
+    private List<Code> calledBack(Site site) {
+        ClassNode type = null;
+        boolean hasBean = false;
+        if (site instanceof Call call && call.name().equals("<init>") && !classes.isOwn(call.owner())) {
+            type = classes.find(call.owner());
+            hasBean = call.passedAs(classes::isOwn).findAny().isPresent();
+        } else if (site.opcode() == Opcodes.GETSTATIC && site.code().isKotlin()) {
+            type = classes.find(((FieldInsnNode) site.instruction()).owner);
+        }
         return type != null && (hasBean || KotlinCode.isAnonymous(type)) && !KotlinCode.isContinuation(type)
                 ? instanceMethods(type)
                 : List.of();
-    }
-
-    /** Kotlin keeps a function reference that captures nothing in a static field. */
-    private List<Code> singletonMethods(Site staticRead) {
-        ClassNode type =
-                staticRead.code().isKotlin() ? classes.find(((FieldInsnNode) staticRead.instruction()).owner) : null;
-        return type != null && KotlinCode.isAnonymous(type) ? instanceMethods(type) : List.of();
     }
 
     private List<Code> instanceMethods(ClassNode type) {

@@ -34,7 +34,7 @@ import org.springframework.util.ReflectionUtils;
  * fields are null or zero. The start can fail on these, so the rule reports only a receiver that is known to be a proxy.
  */
 @NullMarked
-record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode code) {
+record ProxyFieldRule(Application application, Collaborators source) {
 
     private static final Pattern LOOKS_UP_BEAN = Pattern.compile("org/springframework/\\S+ get(Object|Bean|If)");
     private static final String CALLS = ".*/(PostConstruct|Inject|Autowired|Bean|Scheduled|\\w*(Mapping|Listener));";
@@ -44,26 +44,22 @@ record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode
 
     /** The methods of all beans, such as controllers, that use a field or a final method of a replicated bean other than {@code this}. */
     List<Signature> suspects() {
-        Set<String> replicated = application.replicatedTypes().stream()
-                .flatMap(Classes::withSupertypes)
-                .map(Type::getInternalName)
-                .collect(Collectors.toSet());
         Set<String> notIntercepted = application.replicatedBeans().stream()
                 .flatMap(bean -> Stream.of(ReflectionUtils.getAllDeclaredMethods(bean.type())))
-                .filter(method -> code.contains(method.getDeclaringClass())
+                .filter(method -> source.code().contains(method.getDeclaringClass())
                         && (method.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE)) != 0
                         && !method.isSynthetic())
                 .map(Method::getName)
                 .collect(Collectors.toSet());
         Predicate<AbstractInsnNode> isSuspect = each -> each instanceof MethodInsnNode call
                 ? call.getOpcode() != Opcodes.INVOKESTATIC
-                        && replicated.contains(call.owner)
+                        && source.state().isOfABean(call.owner)
                         && notIntercepted.contains(call.name)
                 : each instanceof FieldInsnNode field
                         && isOfAnObject(field.getOpcode())
-                        && replicated.contains(field.owner);
+                        && source.state().isOfABean(field.owner);
         return methodsOfBeans((file, method) -> Instructions.of(method).anyMatch(isSuspect)
-                && files.code(file, method).sites().stream()
+                && source.files().code(file, method).sites().stream()
                         .anyMatch(site -> isSuspect.test(site.instruction())
                                 && !site.code().isThis(site.receiver())));
     }
@@ -78,8 +74,8 @@ record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode
 
     private List<Signature> methodsOfBeans(BiPredicate<ClassNode, MethodNode> wanted) {
         return application.beanTypes().stream()
-                .filter(code::contains)
-                .flatMap(type -> Stream.ofNullable(files.find(Type.getInternalName(type), type))
+                .filter(source.code()::contains)
+                .flatMap(type -> Stream.ofNullable(source.files().find(Type.getInternalName(type), type))
                         .flatMap(file -> file.methods.stream().filter(method -> wanted.test(file, method)))
                         .map(method -> new Signature(type, method.name, method.desc, false)))
                 .toList();
@@ -160,6 +156,6 @@ record ProxyFieldRule(ClassFiles files, Application application, ApplicationCode
                 .filter(field.getDeclaringClass()::isInstance)
                 .flatMap(bean -> Stream.ofNullable(HeldObjects.valueOf(field, bean)));
         return Stream.concat(inBeans, reach.objects().valuesOf(field).stream())
-                .flatMap(value -> Stream.concat(Stream.of(value), Collaborators.elementsOf(value).stream()));
+                .flatMap(value -> Stream.concat(Stream.of(value), source.contentOf(value).stream()));
     }
 }

@@ -2,7 +2,6 @@ package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.FieldInsnNode;
@@ -13,7 +12,6 @@ import io.raftify.replication.bytecode.CallGraph.Instance;
 import io.raftify.replication.bytecode.CallGraph.Node;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -113,14 +111,6 @@ final class Reach {
 
     Code code(Body body) {
         return files().code(files().of(body.owner()), body.method());
-    }
-
-    /** A method that need not be reachable. */
-    Stream<Code> code(Method method) {
-        Class<?> owner = method.getDeclaringClass();
-        return Stream.ofNullable(files().find(Type.getInternalName(owner), owner))
-                .flatMap(file -> Instructions.methods(file, Classes.signature(method)))
-                .map(each -> code(new Body(owner, each)));
     }
 
     /** The methods of its own class that a method calls, and the static initializer if it reads a constant. They need not be reachable. */

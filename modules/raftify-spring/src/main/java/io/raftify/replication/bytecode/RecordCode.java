@@ -33,13 +33,10 @@ public final class RecordCode {
 
     /** False for a handwritten method, and if the class file cannot be read. */
     public static boolean hasGeneratedEquals(Class<?> record) {
-        try {
-            return Instructions.methods(ClassFiles.withoutLines(record), "equals(")
-                    .flatMap(Instructions::of)
-                    .anyMatch(Instructions::isOfGeneratedMethod);
-        } catch (UnknownReachException unreadable) {
-            return false;
-        }
+        return ClassFiles.readableMethods(record)
+                .filter(method -> method.name.equals("equals"))
+                .flatMap(Instructions::of)
+                .anyMatch(Instructions::isOfGeneratedMethod);
     }
 
     /** Whether the field is only assigned null or an unmodifiable copy. Assumed, with a warning, without a readable class file. */

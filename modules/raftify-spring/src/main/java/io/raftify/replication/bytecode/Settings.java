@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
@@ -29,8 +30,7 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 final class Settings {
 
-    private static final String VALUE = "org.springframework.beans.factory.annotation.Value";
-    private static final String VALUE_DESCRIPTOR = "L" + VALUE.replace('.', '/') + ";";
+    private static final String VALUE_DESCRIPTOR = Type.getDescriptor(Value.class);
     private static final String PROPERTIES = "org.springframework.boot.context.properties.ConfigurationProperties";
     private static final Pattern READS_PROPERTY =
             Pattern.compile("org/springframework/core/env/\\w+ get|java/lang/System (getenv|getPropert)");
@@ -51,7 +51,7 @@ final class Settings {
             if (MergedAnnotations.from(factory).isPresent(PROPERTIES)) {
                 bound.add(factory.getReturnType());
             }
-            reach.code(factory).forEach(method -> {
+            reach.files().code(factory).forEach(method -> {
                 factories.put(method, factory.getDeclaringClass());
                 method.calls().forEach(call -> wiring.add(call.key(), call));
             });
@@ -77,7 +77,7 @@ final class Settings {
         return Stream.of(type.getDeclaredFields()).anyMatch(this::isProperty)
                 || Stream.of(type.getDeclaredConstructors())
                         .flatMap(constructor -> Stream.of(constructor.getParameters()))
-                        .anyMatch(parameter -> MergedAnnotations.from(parameter).isPresent(VALUE));
+                        .anyMatch(parameter -> MergedAnnotations.from(parameter).isPresent(Value.class));
     }
 
     /** The method that passed a property on to the field before any command ran. */
@@ -165,7 +165,7 @@ final class Settings {
     }
 
     private boolean isInjected(Field field) {
-        return MergedAnnotations.from(field).isPresent(VALUE)
+        return MergedAnnotations.from(field).isPresent(Value.class)
                 || (!Modifier.isStatic(field.getModifiers()) && isBound(field.getDeclaringClass()));
     }
 

@@ -151,6 +151,11 @@ final class StateFields {
                 || users.keySet().stream().map(Type::getInternalName).anyMatch(method.owner().name::equals);
     }
 
+    /** Takes the internal name of a class. */
+    boolean isOfABean(String owner) {
+        return beanClasses.contains(owner);
+    }
+
     boolean isOfABean(Code method) {
         return beanClasses.contains(method.owner().name);
     }

@@ -33,9 +33,7 @@ record WriteRule(Reach reach, Findings findings) {
 
     void checkInCommand(Site site, DefaultTexts texts) {
         Write write = writeAt(site);
-        storedBy(site, write)
-                .forEach(value -> texts.in(value)
-                        .forEach((conversion, type) -> findings.add(Cause.DEFAULT_TEXT, conversion, type)));
+        storedBy(site, write).forEach(value -> texts.check(value, findings));
         if (write == null) {
             return;
         }

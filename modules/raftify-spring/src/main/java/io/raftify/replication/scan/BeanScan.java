@@ -7,7 +7,7 @@ import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.bytecode.FrameworkClasses;
+import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.support.Declarations;
 import java.lang.annotation.Annotation;
@@ -146,7 +146,7 @@ public record BeanScan(
             Method[] unusedMethods = level.getDeclaredMethods();
             Field[] unusedFields = level.getDeclaredFields();
         } catch (NoClassDefFoundError | TypeNotPresentException missing) {
-            if (FrameworkClasses.hasRaftifyAnnotations(level)) {
+            if (ApplicationCode.hasRaftifyAnnotations(level)) {
                 throw bean.refused(
                         null,
                         "The annotations in " + level.getName()

@@ -2,7 +2,7 @@ package io.raftify.replication.scan;
 
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.replication.advice.CommandAwareAdvisor;
-import io.raftify.replication.bytecode.FrameworkClasses;
+import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.SelfInvocations;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
@@ -99,7 +99,7 @@ final class LeaderOnlyBean {
         // Spring's own class files are not searched for self-invocations.
         if (Modifier.isProtected(modifiers)
                 && owner.getName().startsWith("org.springframework.")
-                && FrameworkClasses.forBean(type).contains(owner.getName())) {
+                && new ApplicationCode(List.of(type)).isFramework(owner.getName())) {
             throw rejected(
                     method,
                     "is called by " + owner.getSimpleName() + " without the proxy. Move the work to another bean.");
