@@ -80,6 +80,8 @@ class EndlessCommandTests {
                 assertThat(members.bean(id, Mill.class).turns()).isEqualTo(turns);
             }
             assertThat(members.bean("n1", Mill.class).turn()).isEqualTo(turns + 1);
+            // A follower can have the answer before it has applied the command itself.
+            assertThat(members.bean("n1", Mill.class).turns()).isEqualTo(turns + 1);
             assertThat(health(members, "n1").getDetails()).doesNotContainKey("applying");
         }
     }
