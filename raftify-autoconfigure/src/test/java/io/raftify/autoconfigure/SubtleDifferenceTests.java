@@ -104,12 +104,14 @@ class SubtleDifferenceTests {
             answer(() -> members.bean("n1", Addresses.class).add("Elm Street"));
 
             for (Class<?> build : List.of(AddressingWithCity.class, Addressing.class, AddressingWithCity.class)) {
-                members.close();
+                String replaced = node(members, "n1").deployment().deciding();
                 members.ids().forEach(id -> members.runs(id, build));
+                members.close();
                 members.start();
                 for (String id : members.ids()) {
                     assertThat(answer(members.bean(id, Addresses.class)::count)).isOne();
                     PATIENTLY.until(() -> node(members, id).deployment().waitingFor() == null);
+                    assertThat(node(members, id).deployment().deciding()).isNotEqualTo(replaced);
                 }
             }
             assertThat(answer(() -> members.bean("n2", Addresses.class).add("Oak Street")))
