@@ -66,6 +66,9 @@ public final class Agreement {
 
     private static final int MAX_REPLACED = 16;
 
+    /** Commands pause for a switch only when the next build has at most this many entries left to apply. */
+    private static final int MAX_LAG = 500;
+
     /** What the shell does with the next committed entry. */
     public enum Next {
         APPLY,
@@ -1013,8 +1016,9 @@ public final class Agreement {
         List<Report> current = currentVoters();
         long next = buildOfQuorum(current);
         Predicate<Report> willing = voter -> voter.build() == next && !voter.leaving();
-        if (next == build
-                || count(current, willing.and(voter -> voter.prepared() || voter.standing() == CONFIRMED)) < quorum()) {
+        Predicate<Report> fit = voter -> voter.prepared() || voter.standing() == CONFIRMED;
+        Predicate<Report> near = voter -> wait == Wait.SWITCH || index - voter.index() <= MAX_LAG;
+        if (next == build || count(current, willing.and(fit).and(near)) < quorum()) {
             return Wait.NOTHING;
         }
         Predicate<Report> able = willing.and(this::hasStored).and(voter -> voter.sealedMark() == lastSeal.mark());

@@ -742,6 +742,38 @@ class AgreementScriptTests {
         assertThat(leader.mayTakeCommands()).isTrue();
     }
 
+    @Test
+    void commandsDoNotPauseForASwitchWhileTheNextBuildIsCatchingUp() {
+        Agreement leader = started();
+        leader.step(new Event.Voters(List.of("n0", "n1", "n2")));
+        leader.step(new Event.Elected(1));
+        leader.step(applied(20_000, X.id(), null));
+        leader.step(new Event.Heard(confirmedWithY("n0", 20_000)));
+        leader.step(new Event.Heard(confirmedWithY("n2", 4_000)));
+        assertThat(leader.mayTakeCommands()).isTrue();
+
+        leader.step(new Event.Heard(confirmedWithY("n2", 19_900)));
+        assertThat(leader.waitsFor()).isEqualTo(Wait.SWITCH);
+    }
+
+    private static Report confirmedWithY(String member, long index) {
+        return new Report(
+                member,
+                Y.id(),
+                Standing.CONFIRMED,
+                index,
+                1,
+                0,
+                0,
+                true,
+                true,
+                null,
+                false,
+                Report.Claim.NONE,
+                false,
+                null);
+    }
+
     /** One of three voters, which has restarted with Y. It had answered X's first command, and Y has now run the second too. */
     private static Agreement mended(String member, boolean hungInSecondCommand) {
         Agreement rules = new Agreement(member, Y.id());
