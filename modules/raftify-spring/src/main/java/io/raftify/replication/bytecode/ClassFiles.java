@@ -22,10 +22,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 
 /** The parsed class files that the analyses of one application context share while it starts. Thread-safe. */
 @NullMarked
-public final class ClassFiles {
+public final class ClassFiles implements AopInfrastructureBean {
 
     private static final int CONSTANT_CLASS = 7;
     private static final int MAJOR_VERSION_OFFSET = 6;
