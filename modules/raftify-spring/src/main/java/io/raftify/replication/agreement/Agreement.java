@@ -455,7 +455,9 @@ public final class Agreement {
         // seal arrives.
         boolean needsThisSeal = openMark == index && openMark != overdueMark && needsSealedState();
         // Each command adds to the changes in memory, which only a snapshot releases. So no timeout ends this pause.
-        boolean pauses = openMark != 0 && openMark != cancelledMark && (needsThisSeal || cannotStore());
+        // A leader must go on, because it writes the seal only when it has caught up.
+        boolean needsAnySeal = cannotStore() && !leads();
+        boolean pauses = openMark != 0 && openMark != cancelledMark && (needsThisSeal || needsAnySeal);
         return pauses ? Next.LOOK_AHEAD : Next.APPLY;
     }
 

@@ -670,6 +670,18 @@ class AgreementScriptTests {
     }
 
     @Test
+    void leaderThatNeedsASnapshotDoesNotWaitForItsOwnSealForever() {
+        Agreement rules = started();
+        rules.step(applied(1, Y.id(), null));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.SnapshotDue());
+        rules.step(new Event.Elected(2));
+        rules.step(new Event.TimedOut());
+
+        assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
+    }
+
+    @Test
     void leaderSealsForAPeerThatDoesNotKnowTheLastSeal() {
         Script cluster = new Script(1, 1, X);
         cluster.perform(Kind.COMPARE, 0);
