@@ -108,7 +108,11 @@ public final class Announcements {
         if (query.hasAnnouncement()) {
             hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
         }
-        referee.heard(peer, query.getStanding().toByteArray());
+        // A missing report means an earlier release. But a member that considers a restore has neither a report nor a
+        // disk yet.
+        if (!query.getStanding().isEmpty() || !query.getDiskId().isEmpty()) {
+            referee.heard(peer, query.getStanding().toByteArray());
+        }
         report.setKnownAnnouncement(known(peer)).setStanding(ByteString.copyFrom(referee.report()));
         Announcement mine = own;
         if (query.getKnownAnnouncement() != mine.getRevision()) {

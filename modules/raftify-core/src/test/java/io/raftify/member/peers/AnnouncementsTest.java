@@ -10,6 +10,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.node.Referee;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,23 @@ class AnnouncementsTest {
         assertThat(n1.announced("n2", "unheard of")).isNull();
         assertThat(n1.announced("n3", "commands")).isNull();
         assertThat(changes).containsExactly("n2");
+    }
+
+    @Test
+    void only_a_running_member_without_a_report_counts_as_an_earlier_release() {
+        List<String> heard = new ArrayList<>();
+        n1.exchangeReportsOf(new Referee() {
+            @Override
+            public void heard(String peer, byte[] report) {
+                heard.add(peer);
+            }
+        });
+
+        n1.asked("restoring", MemberQuery.getDefaultInstance(), MemberReport.newBuilder());
+        n1.asked("earlier", MemberQuery.newBuilder().setDiskId("disk").build(), MemberReport.newBuilder());
+        n1.answered("earlier without a disk", MemberReport.getDefaultInstance());
+
+        assertThat(heard).containsExactly("earlier", "earlier without a disk");
     }
 
     @Test
