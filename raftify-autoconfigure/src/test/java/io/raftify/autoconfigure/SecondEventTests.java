@@ -45,6 +45,8 @@ class SecondEventTests {
     private static final List<String> OLD = List.of();
     private static final List<String> NEW = List.of("raftify.deployment.revision=new", "fee=8");
     private static final List<String> THIRD = List.of("raftify.deployment.revision=third", "fee=15");
+    private static final List<String> REORDERED =
+            List.of("raftify.deployment.revision=reordered", "largest-first=true");
     private static final List<String> HARMLESS = List.of("raftify.deployment.revision=harmless");
 
     @TempDir
@@ -153,6 +155,27 @@ class SecondEventTests {
             assertThat(pay(members, followers.get(0), "second")).isEqualTo(160);
             assertThat(pay(members, leader, "first")).isEqualTo(80);
             assertTotalEverywhere(members, 160);
+        }
+    }
+
+    @Test
+    void reorderedResultIsNotTakenOverAfterAllHaveCrashed() {
+        try (Members members = start(3)) {
+            String leader = members.leader();
+            List<String> followers = members.others(leader);
+            members.stop(followers.get(1));
+            // The members crash before the idle leader notes this result in the log.
+            List<Long> shares = till(members, leader).split("first", 100);
+            members.crash(leader);
+            members.crash(followers.get(0));
+
+            members.with(leader, REORDERED);
+            members.with(followers.get(0), REORDERED);
+            members.startOnly(leader, followers.get(0));
+            awaitWaitingForTheOldBuild(members);
+
+            members.start(followers.get(1));
+            assertThat(answer(() -> till(members, leader).split("first", 100))).isEqualTo(shares);
         }
     }
 
@@ -341,8 +364,8 @@ class SecondEventTests {
         }
 
         @Bean
-        Till till(@Value("${fee:0}") long fee, Fuse fuse) {
-            return new Till(fee, fuse);
+        Till till(@Value("${fee:0}") long fee, @Value("${largest-first:false}") boolean largestFirst, Fuse fuse) {
+            return new Till(fee, largestFirst, fuse);
         }
     }
 
@@ -359,13 +382,15 @@ class SecondEventTests {
 
     static class Till {
         private final long fee;
+        private final boolean largestFirst;
         private final Fuse fuse;
 
         @ReplicatedState
         private long total;
 
-        Till(long fee, Fuse fuse) {
+        Till(long fee, boolean largestFirst, Fuse fuse) {
             this.fee = fee;
+            this.largestFirst = largestFirst;
             this.fuse = fuse;
         }
 
@@ -378,6 +403,12 @@ class SecondEventTests {
         @ReplicatedCommand("till.book")
         public void book(@IdempotencyKey String order, long amount) {
             add(amount);
+        }
+
+        @ReplicatedCommand("till.split")
+        public List<Long> split(@IdempotencyKey String order, long amount) {
+            long tax = amount * 3 / 10;
+            return largestFirst ? List.of(amount - tax, tax) : List.of(tax, amount - tax);
         }
 
         private void add(long amount) {

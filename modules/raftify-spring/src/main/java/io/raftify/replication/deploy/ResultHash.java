@@ -13,7 +13,7 @@ import tools.jackson.dataformat.cbor.CBORFactory;
  * Hashes the result of a command, so that two builds can compare it. The hash depends on every value and its position. It does not depend
  * on the order of fields or map entries, and a missing field equals {@code null}.
  */
-final class ResultHash {
+public final class ResultHash {
 
     private static final CBORFactory CBOR = new CBORFactory();
     private static final int ARRAY = 4;
@@ -22,7 +22,7 @@ final class ResultHash {
 
     private ResultHash() {}
 
-    static long of(CommandOutcome outcome) {
+    public static long of(CommandOutcome outcome) {
         ByteString value = outcome.getValue();
         int majorType = value.isEmpty() ? 0 : Byte.toUnsignedInt(value.byteAt(0)) >> 5;
         boolean composite = outcome.getCodec().equals("cbor") && (majorType == ARRAY || majorType == MAP);

@@ -101,6 +101,13 @@ public final class RunningCommand {
                 || (!isOfOtherBuild() && shell.rules().standing() == Standing.CONFIRMED);
     }
 
+    /** Whether a replay must repeat that outcome exactly, as for a note. An only voter has nobody to copy from, and tolerates more. */
+    public boolean needsSameAnswer(CommandOutcome outcome) {
+        return shell.company().standbys()
+                && shell.member.voters().size() > 1
+                && !shell.hash.varies(outcome.getCommand());
+    }
+
     /** Whether the leader has asked for a hash of the running command's events. */
     public boolean hashesEvents() {
         return shell.reader.hashesEvents();

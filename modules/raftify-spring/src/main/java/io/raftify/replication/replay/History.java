@@ -80,6 +80,9 @@ public final class History {
     /** Whether the last command may be what callers were told. The record keeps nothing of any other state. */
     private boolean counts = true;
 
+    /** Whether the replay has changed an answer. The record then vouches for no later command. */
+    private boolean changedAnswer;
+
     public History(
             Collection<ReplicatedBean> beans,
             ApplicationState state,
@@ -209,7 +212,9 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
-            long recordedBy = replay.recordedBy(command.index());
+            changedAnswer |= replay.changesAnswer(command, outcome)
+                    && deployments.test(deployment -> deployment.command().needsSameAnswer(outcome));
+            long recordedBy = changedAnswer ? 0 : replay.recordedBy(command.index());
             if (command.index() >= replay.lastIndex()) {
                 confirmedByRecord = recordedBy != 0 && replay.isConfirmed();
                 unconfirmedReplay = replay.finish(ownCommands);
@@ -293,6 +298,7 @@ public final class History {
         record().ifPresent(ReplayRecord::close);
         record = null;
         counts = true;
+        changedAnswer = false;
         confirmedByRecord = false;
         endReplay();
         sampler.restored();

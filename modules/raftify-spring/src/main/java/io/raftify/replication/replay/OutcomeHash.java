@@ -2,6 +2,7 @@ package io.raftify.replication.replay;
 
 import com.google.protobuf.ByteString;
 import io.raftify.node.CommittedCommand;
+import io.raftify.replication.deploy.ResultHash;
 import io.raftify.replication.wire.CommandOutcome;
 
 /**
@@ -14,6 +15,10 @@ import io.raftify.replication.wire.CommandOutcome;
 record OutcomeHash(long index, int entry, int form, int value) {
 
     private static final int THREW = 0;
+
+    /** The form of a result is always odd. */
+    private static final int EXACT = 2;
+
     private static final int CBOR_ARRAY = 4;
 
     static OutcomeHash of(CommittedCommand command, CommandOutcome outcome) {
@@ -21,6 +26,17 @@ record OutcomeHash(long index, int entry, int form, int value) {
         return outcome.hasException()
                 ? new OutcomeHash(command.index(), entry, THREW, 0)
                 : new OutcomeHash(command.index(), entry, Long.hashCode(outcome.getResultForm()) | 1, hash(outcome));
+    }
+
+    /**
+     * A second hash, which also depends on the order of the values and on the type of an exception. It follows the first one in the
+     * record, where earlier releases skip it.
+     */
+    static OutcomeHash exact(CommittedCommand command, CommandOutcome outcome) {
+        int value = outcome.hasException()
+                ? outcome.getException().getType().hashCode()
+                : Long.hashCode(ResultHash.of(outcome));
+        return new OutcomeHash(command.index(), command.id().hashCode(), EXACT, value);
     }
 
     boolean threw() {

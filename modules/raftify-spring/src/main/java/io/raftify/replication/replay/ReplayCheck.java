@@ -170,6 +170,12 @@ public final class ReplayCheck {
         return index == matchedIndex && lastIndex != 0 ? recordingBuild : 0;
     }
 
+    /** Whether a retry of the command that was just checked would get another answer than its caller, although the check has passed. */
+    boolean changesAnswer(CommittedCommand command, CommandOutcome outcome) {
+        OutcomeHash exact = outcomes.peek();
+        return exact != null && exact.index() == command.index() && !exact.equals(OutcomeHash.exact(command, outcome));
+    }
+
     /** Whether a digest has just shown that the whole state is the recorded one. */
     boolean isConfirmed() {
         return suspects.isEmpty() && unchecked.isEmpty();

@@ -57,8 +57,8 @@ public final class ReplayRecord implements AutoCloseable {
     private long retryAt = System.nanoTime();
     private boolean unsynced;
 
-    /** The log index of the command in which this member hangs or has failed, as its file has it; empty if there is none. */
-    private String unfinished = "";
+    /** The log index of the command in which this member hangs or has failed, as its file has it; 0 if there is no file, and -1 if it is damaged. */
+    private volatile long unfinished;
 
     private volatile boolean failing;
     private boolean closed;
@@ -89,7 +89,8 @@ public final class ReplayRecord implements AutoCloseable {
             files.put(Long.parseLong(name.substring(0, name.indexOf('.'))), segment.lastIndex());
             number = files.lastKey();
         } else if (name.equals(DataLayout.REPLAY_UNFINISHED)) {
-            unfinished = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String index = Files.readString(file, StandardCharsets.ISO_8859_1);
+            unfinished = index.matches("[0-9]{1,18}") ? Long.parseLong(index) : -1;
         }
     }
 
@@ -124,22 +125,22 @@ public final class ReplayRecord implements AutoCloseable {
             return;
         }
         flush();
-        unfinished = Long.toString(index);
+        unfinished = index;
         try {
             createDirectory();
-            Files.writeString(directory.resolve(DataLayout.REPLAY_UNFINISHED), unfinished);
+            Files.writeString(directory.resolve(DataLayout.REPLAY_UNFINISHED), Long.toString(index));
         } catch (IOException failure) {
             failed(failure);
         }
     }
 
-    synchronized boolean isUnfinished(long index) {
-        return !unfinished.isEmpty() && unfinished.equals(Long.toString(index));
+    boolean isUnfinished(long index) {
+        return unfinished == index;
     }
 
     private void forgetUnfinished() {
-        if (!unfinished.isEmpty()) {
-            unfinished = "";
+        if (unfinished != 0) {
+            unfinished = 0;
             delete(directory.resolve(DataLayout.REPLAY_UNFINISHED));
         }
     }
@@ -148,6 +149,7 @@ public final class ReplayRecord implements AutoCloseable {
     public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
         forgetUnfinished();
         Segment.put(OutcomeHash.of(command, outcome), batch);
+        Segment.put(OutcomeHash.exact(command, outcome), batch);
         lastIndex = command.index();
         if (batch.position() >= BATCH_BYTES) {
             flush();

@@ -36,7 +36,7 @@ class ReplayRecordTests {
         byte[] file = Files.readAllBytes(write(20).filesFrom(1).get(0));
         Segment whole = Segment.parse(file);
         assertThat(whole.version()).isEqualTo(VERSION);
-        assertThat(whole.outcomes()).hasSize(20);
+        assertThat(whole.outcomes()).hasSize(2 * 20);
 
         Fuzz.target("replay record", file)
                 .oneOf(4)
@@ -62,7 +62,10 @@ class ReplayRecordTests {
 
         List<Long> kept = new ArrayList<>();
         for (Path file : new ReplayRecord(directory, VERSION).filesFrom(0)) {
-            Segment.read(file).outcomes().forEach(outcome -> kept.add(outcome.index()));
+            Segment.read(file).outcomes().stream()
+                    .map(OutcomeHash::index)
+                    .distinct()
+                    .forEach(kept::add);
         }
 
         assertThat(kept.get(0)).isBetween(30_000L, 90_000L);
