@@ -99,9 +99,18 @@ public final class Exposure {
         return current ? now.current : now.stale;
     }
 
-    /** Waits until what the caller has read of the state so far may leave the member. Returns false if that takes too long, or if the state is replaced. */
-    public boolean awaitCommandsSoFar(Duration timeout) {
-        long before = replacements.get();
+    /** How often the state has been replaced. */
+    public long replacements() {
+        return replacements.get();
+    }
+
+    /**
+     * Waits until what the caller has read of the state so far may leave the member.
+     *
+     * @param before the {@link #replacements} before the caller began to read
+     * @return false if that takes too long, or if the state has been replaced since
+     */
+    public boolean awaitCommandsSoFar(long before, Duration timeout) {
         long command = lastCommand;
         return await(() -> mayExpose(command), timeout) && replacements.get() == before;
     }

@@ -47,6 +47,9 @@ final class EffectLane {
     private long pausedUntil = System.nanoTime();
     private boolean catchesInterrupts;
 
+    /** Identifies the state from which the rows that start now were read. */
+    private long replacements;
+
     EffectLane(Effect effect, RunnerContext context, EffectExecutor executor, Exposure exposure) {
         this.exposure = exposure;
         this.effect = effect;
@@ -84,6 +87,7 @@ final class EffectLane {
         if (System.nanoTime() - pausedUntil < 0) {
             return;
         }
+        replacements = exposure.replacements();
         // Before any row is read, because a row from the heap has no position of its own.
         boolean onDisk = context.table().isOnDisk();
         if (effect.ordered()) {
@@ -147,7 +151,8 @@ final class EffectLane {
 
         void start(long term, boolean onDisk) {
             // During a deployment, the command that has scheduled this effect may still wait for a seal.
-            if (!exposure.awaitCommandsSoFar(System.nanoTime() - pausedUntil < 0 ? Duration.ZERO : SEAL_WAIT)) {
+            Duration patience = System.nanoTime() - pausedUntil < 0 ? Duration.ZERO : SEAL_WAIT;
+            if (!exposure.awaitCommandsSoFar(replacements, patience)) {
                 pausedUntil = System.nanoTime() + OUTAGE_PAUSE_NANOS;
                 releaseAfter(CompletableFuture.completedFuture(null), row.key());
                 return;
