@@ -130,11 +130,17 @@ public final class Agreement {
     /** Whether the leader has voted for another digest, and no seal has settled the difference yet. */
     private boolean disputed;
 
-    /** Whether this build has matched a seal or loaded a copy. Until then, no leader pauses commands for a switch to it. */
+    /** Whether this member would soon have the state after a seal. Until then, no leader pauses commands for a switch to its build. */
     private boolean prepared;
+
+    /** Whether this member has loaded a copy. The first one can take long, and later ones have only the recent changes. */
+    private boolean hasCopied;
 
     /** Whether the replay record shows that the last command was answered with the outcome that it has here. */
     private boolean answeredLastCommand;
+
+    /** The last command of another build that the replay record does not have. */
+    private long lastUnrecorded;
 
     /** The command that the deciding build did not finish here; 0 if there is none, or if a note shows that a leader has finished it. */
     private long unfinished;
@@ -190,6 +196,9 @@ public final class Agreement {
 
     /** The term in which this member leads, or 0. */
     private long ledTerm;
+
+    /** The last term in which this member has led. */
+    private long lastLedTerm = -1;
 
     private Wait wait = Wait.LEADER;
 
@@ -337,7 +346,8 @@ public final class Agreement {
      * it. If this member is among them, the shell first sends {@link Event.Leaving}, which pauses commands until the member has gone.
      */
     public boolean canContinueWithout(Collection<String> members) {
-        if (leads() && !hasCaughtUp()) {
+        // Only reports from a successor's term tell what has become of the last commands of a former leader.
+        if (leads() ? !hasCaughtUp() : term <= lastLedTerm) {
             return false;
         }
         // While this leader could still take a command, no report tells whether its successor will have the state.
@@ -475,18 +485,25 @@ public final class Agreement {
             } else if (command.build() != build) {
                 standing = UNCONFIRMED;
                 lastDoubt = entry.index();
+                lastUnrecorded = applied.recorded() ? lastUnrecorded : entry.index();
             }
         }
         if (standing == CONFIRMED) {
             confirmedThrough = entry.index();
         }
-        if (entry.note() != null && entry.note().command() >= unfinished) {
-            unfinished = 0;
-        }
-        if (entry.note() != null && !matches(entry.note())) {
-            contradict(entry.note());
+        if (entry.note() != null) {
+            check(entry.note());
         }
         read(entry);
+    }
+
+    private void check(Note note) {
+        if (note.command() >= unfinished) {
+            unfinished = 0;
+        }
+        if (!matches(note)) {
+            contradict(note);
+        }
     }
 
     /** Learns what an entry says about the cluster. A member does this even if it has no usable state. */
@@ -718,6 +735,7 @@ public final class Agreement {
         confirmedThrough = Math.min(confirmedThrough, Math.min(lastSeal.mark(), note.command() - 1));
         lastDoubt = Math.max(lastDoubt, note.command());
         lastContradiction = note.command();
+        prepared = hasCopied;
     }
 
     /** The log shows that this state is wrong. Only an operator's trust lets the member keep it. */
@@ -737,6 +755,7 @@ public final class Agreement {
 
     private void stop(Standing reason) {
         standing = reason;
+        prepared = hasCopied;
         confirmedThrough = -1;
         captured = null;
         mustStore = false;
@@ -768,7 +787,7 @@ public final class Agreement {
         restore(summary);
         Digest loaded = event.loaded();
         if (loaded == null) {
-            prepared = false;
+            hasCopied = false;
             stop(FORWARDING);
             return;
         }
@@ -799,6 +818,7 @@ public final class Agreement {
             standing = UNCONFIRMED;
             confirmedThrough = -1;
         } else if (event.copy()) {
+            hasCopied = true;
             prepared = true;
             stored = -1;
             mustStore = true;
@@ -840,6 +860,7 @@ public final class Agreement {
         earlySeal = null;
         disputed = false;
         answeredLastCommand = false;
+        lastUnrecorded = 0;
         unfinished = 0;
         storing = false;
         mustStore = false;
@@ -925,6 +946,7 @@ public final class Agreement {
 
     private void beginTerm(long newTerm) {
         ledTerm = newTerm;
+        lastLedTerm = newTerm;
         wait = Wait.LEADER;
         silent.clear();
         disputed = false;
@@ -1235,8 +1257,10 @@ public final class Agreement {
         if (trustedThrough != 0 && trustedThrough >= lastCommand) {
             return Claim.TRUSTED;
         }
-        // An only voter has nobody to copy from. It goes by its replay record, which tolerates results that vary.
-        boolean matchesNotes = lastContradiction <= lastSeal.mark() || voters.size() == 1;
+        // An only voter has nobody to copy from. If its replay record is complete, it goes by that, which tolerates
+        // results that vary.
+        boolean goesByRecord = voters.size() == 1 && lastUnrecorded <= lastSeal.mark();
+        boolean matchesNotes = lastContradiction <= lastSeal.mark() || goesByRecord;
         boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && matchesNotes;
         if (unfinished > lastSeal.mark() && contradictsNothing) {
             return Claim.UNFINISHED;

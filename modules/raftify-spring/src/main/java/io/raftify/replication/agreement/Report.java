@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealedMark the mark of the last seal that it has read
  * @param stored the last command in its snapshot
  * @param complete whether its build has loaded the state without a loss
- * @param prepared whether its build has shown that it can hold the state
+ * @param prepared whether it would soon have the state after a seal
  * @param vote its digest at the open mark, if it has computed one
  * @param wantsSeal whether it waits for a seal after {@code sealedMark}
  * @param waitsFor null unless the member leads

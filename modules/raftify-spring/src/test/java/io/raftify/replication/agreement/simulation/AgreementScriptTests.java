@@ -707,6 +707,16 @@ class AgreementScriptTests {
     }
 
     @Test
+    void onlyVoterDoesNotOverruleANoteOfACommandThatItsReplayRecordLacks() {
+        Agreement rules = started();
+        rules.step(new Event.Voters(List.of("n1")));
+        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Command(Y.id()), null), 1, false, false));
+        rules.step(applied(2, Y.id(), new Entry.Note(1, 99)));
+
+        assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
+    }
+
+    @Test
     void mendedBuildContinuesOnceAllVotersRunItAfterACommandHasStoppedTheCluster() {
         Agreement leader = mended("n0", true);
         leader.step(new Event.Elected(2));
@@ -766,6 +776,61 @@ class AgreementScriptTests {
 
         leader.step(new Event.Heard(confirmedWithY("n2", 19_900)));
         assertThat(leader.waitsFor()).isEqualTo(Wait.SWITCH);
+    }
+
+    @Test
+    void memberIsNotPreparedForASwitchBetweenItsFirstContradictionAndItsFirstCopy() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.redeploy(1, Y);
+        cluster.perform(Kind.COMPARE, 0);
+        cluster.settle();
+        Agreement canary = cluster.member(1).rules();
+        assertThat(canary.report().prepared()).isTrue();
+
+        cluster.commit(Call.RESULT);
+        cluster.settleWithout(1);
+        cluster.perform(Kind.REPLICATE, 1, 100);
+        cluster.perform(Kind.APPLY, 1, 100);
+        assertThat(canary.report().prepared()).isFalse();
+
+        cluster.settle();
+        assertThat(canary.report().prepared()).isTrue();
+
+        // Later copies have only the rows that have changed since, so commands can pause for them.
+        cluster.commit(Call.RESULT);
+        cluster.settleWithout(1);
+        cluster.perform(Kind.REPLICATE, 1, 100);
+        cluster.perform(Kind.APPLY, 1, 100);
+        assertThat(canary.standing()).isEqualTo(Standing.UNCONFIRMED);
+        assertThat(canary.report().prepared()).isTrue();
+    }
+
+    @Test
+    void formerLeaderDoesNotLeaveBeforeItKnowsItsSuccessor() {
+        Agreement leader = started();
+        leader.step(new Event.Voters(List.of("n0", "n1")));
+        leader.step(new Event.Elected(1));
+        leader.step(applied(1, X.id(), null));
+
+        leader.step(new Event.Heard(new Report(
+                "n0",
+                X.id(),
+                Standing.CONFIRMED,
+                1,
+                1,
+                0,
+                0,
+                true,
+                true,
+                null,
+                false,
+                Report.Claim.NONE,
+                false,
+                null)));
+        leader.step(new Event.Deposed());
+
+        // That report can come from before a restart with another build.
+        assertThat(leader.canContinueWithout(List.of("n1"))).isFalse();
     }
 
     private static Report confirmedWithY(String member, long index) {
