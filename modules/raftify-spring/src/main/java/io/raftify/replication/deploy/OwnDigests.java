@@ -35,8 +35,8 @@ final class OwnDigests {
     private final Supplier<Peers.Company> company;
     private final boolean mayStandBy;
 
-    /** Limits the seals and copies that this member asks for to about a tenth of the time. Thread-safe. */
-    private final CpuBudget budget = new CpuBudget(10);
+    /** Limits the seals and copies that this member asks for to a twentieth of the time. Each costs its peers as much. Thread-safe. */
+    private final CpuBudget budget = new CpuBudget(20);
 
     /** The commands that had another result here, although the state was the same. Thread-safe. */
     private final Set<Integer> varying = ConcurrentHashMap.newKeySet();
