@@ -27,9 +27,8 @@ final class Log extends Subcommand {
     @Override
     void run(Raftify cli) {
         long next = cli.member().get("").path("appliedIndex").asLong() - entries + 1;
-        for (String range = "entries=" + entries;
-                ;
-                range = "from=" + Math.max(1, next) + "&entries=" + ENTRIES_AT_ONCE) {
+        String range = "entries=" + entries;
+        while (true) {
             JsonNode log = cli.member().get("/log?" + range);
             if (!log.isEmpty()) {
                 next = log.path(log.size() - 1).path("index").asLong() + 1;
@@ -38,6 +37,7 @@ final class Log extends Subcommand {
             if (!follow) {
                 return;
             }
+            range = "from=" + Math.max(1, next) + "&entries=" + ENTRIES_AT_ONCE;
             Retry.pause();
         }
     }
