@@ -85,7 +85,6 @@ record Departures(Shell shell, Watch watch, LocalState state, boolean hasFinding
         wake.run();
         long deadline = System.nanoTime() + DEPARTURE_NANOS;
         while (isNeeded()
-                && shell.member.leader() != null
                 && isAnyVoter(report -> report.getObstacle().isEmpty() && report.getBuild() != state.build())
                 && !canLeave()
                 && System.nanoTime() - deadline < 0

@@ -105,7 +105,7 @@ public final class RunningCommand {
     public boolean needsSameAnswer(CommandOutcome outcome) {
         return shell.company().standbys()
                 && shell.member.voters().size() > 1
-                && !shell.hash.varies(outcome.getCommand());
+                && (outcome.hasException() || !shell.hash.varies(outcome.getCommand()));
     }
 
     /** Whether the leader has asked for a hash of the running command's events. */
