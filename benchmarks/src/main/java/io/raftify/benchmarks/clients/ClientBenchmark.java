@@ -160,9 +160,9 @@ public final class ClientBenchmark {
             Load json = time -> cluster.profile(
                     "json" + kind, () -> client.call(host -> ClientLoads.json(members, write, callers, keys, time)));
             List<Side> group = List.of(
-                    new Side("etcd" + kind, withCpu(other, theirs)),
-                    new Side("bean" + kind, withCpu(bean, ours)),
-                    new Side("RaftClient" + kind, withCpu(json, ours)));
+                    new Side("etcd" + kind, other.withCpu(theirs)),
+                    new Side("bean" + kind, bean.withCpu(ours)),
+                    new Side("RaftClient" + kind, json.withCpu(ours)));
             groups.add(group);
             group.get(0).run("warm-up", settings.time());
         }
@@ -214,14 +214,6 @@ public final class ClientBenchmark {
                 side.run("warm-up", settings.time());
             }
         }
-    }
-
-    private static Load withCpu(Load load, Supplier<Duration> cpu) {
-        return time -> {
-            Duration before = cpu.get();
-            Measurement result = load.run(time);
-            return result.withCpu(cpu.get().minus(before).toNanos(), result.seconds());
-        };
     }
 
     /** The first side is etcd. */

@@ -116,10 +116,14 @@ public final class DeployBenchmark {
             // The rollouts come last, because they replace the processes that are warm.
             if (rows.contains("throughput")) {
                 List<Side> sides = clusters.stream()
-                        .map(cluster -> new Side(cluster.name(), time -> saturate(cluster, time)))
+                        .map(cluster -> {
+                            Side.Load load = time -> saturate(cluster, time);
+                            return new Side(cluster.name(), load.withCpu(cluster::cpu));
+                        })
                         .toList();
                 measure("One build", sides, settings.rounds());
                 report("One build: commands/s", sides, "%,.0f", Measurement::throughput);
+                report("One build: CPU per command of the members, µs", sides, "%.0f", Measurement::cpuMicros);
             }
             if (rows.contains("queries")) {
                 List<Side> sides = clusters.stream()

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -14,6 +15,15 @@ public record Side(String label, Load load, List<Measurement> rounds) {
 
     public interface Load {
         Measurement run(Duration time) throws Exception;
+
+        /** Adds to each measurement how far the given processor time has advanced. */
+        default Load withCpu(Supplier<Duration> cpu) {
+            return time -> {
+                Duration before = cpu.get();
+                Measurement result = run(time);
+                return result.withCpu(cpu.get().minus(before).toNanos(), result.seconds());
+            };
+        }
     }
 
     public Side(String label, Load load) {
