@@ -22,6 +22,7 @@ import io.raftify.client.wire.CallResponse;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.member.FreePorts;
 import io.raftify.testing.Processes;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,9 +132,8 @@ class OtherProgramsTests {
 
     @Test
     void thePythonProgramOfThePageWorks() throws Exception {
-        // A machine may have several, and Debian's packages belong to its own.
-        String python = runs("python3", "-c", "import grpc_tools") ? "python3" : "/usr/bin/python3";
-        assumeTrue(runs(python, "-c", "import grpc_tools"), "needs the packages python3-grpcio and python3-grpc-tools");
+        String python = pythonWithProtoc();
+        assumeTrue(python != null, "needs current versions of the Python packages grpcio and grpcio-tools");
         write("raftify.json", snippet("json"));
         write("program.py", snippet("python"));
         run(
@@ -147,6 +147,17 @@ class OtherProgramsTests {
 
         assertPrintsFive(python, "program.py");
         assertRetriesAnUnansweredCall(python, "program.py");
+    }
+
+    /** A machine may have several. The option fails with a protoc that is too old for optional fields, such as Debian 12's. */
+    private String pythonWithProtoc() throws Exception {
+        for (String directory : System.getenv("PATH").split(File.pathSeparator, -1)) {
+            String python = Path.of(directory, "python3").toString();
+            if (runs(python, "-m", "grpc_tools.protoc", "--experimental_allow_proto3_optional", "--version")) {
+                return python;
+            }
+        }
+        return null;
     }
 
     @Test
