@@ -71,15 +71,16 @@ public final class SnapshotSchedule {
         return applied;
     }
 
-    /** A snapshot up to there is on the disk. */
+    /** A snapshot up to there is on the disk, which ends the pause after a failure. */
     void written(Position upTo, long size) {
         last = new Snapshot(upTo, size);
+        notBefore = System.nanoTime();
     }
 
     /** A snapshot took the place of all that had been applied. */
     void restored(long index, long size) {
         applied = new Position(index, applied.bytes);
-        last = new Snapshot(applied, size);
+        written(applied, size);
     }
 
     /** See {@link io.raftify.member.peers.LogRetention}. A shortage of disk space overrides it. */

@@ -150,4 +150,21 @@ class SnapshotScheduleTest {
         apply(schedule, 1, 10);
         assertThat(schedule.isDue()).isFalse();
     }
+
+    @Test
+    void a_later_snapshot_ends_the_pause_so_that_a_full_disk_can_free_its_log() {
+        SnapshotSchedule schedule = new SnapshotSchedule(0, 0, Duration.ZERO, disk);
+        disk.takenByLog = true;
+        apply(schedule, 1, 10);
+
+        schedule.failed();
+        assertThat(schedule.isDue()).isFalse();
+        schedule.written(schedule.position(), 10);
+        assertThat(schedule.isDue()).isTrue();
+
+        schedule.failed();
+        assertThat(schedule.isDue()).isFalse();
+        schedule.restored(5, 10);
+        assertThat(schedule.isDue()).isTrue();
+    }
 }
