@@ -683,6 +683,14 @@
                         </replaceregexp>
                       </sequential>
                     </macrodef>
+                    <!-- The SBOM of a module without dependencies has no list of components. -->
+                    <replaceregexp encoding="UTF-8" flags="m" match='^ {2}"dependencies" : ' replace='  "components" : [ ],&#10;\0'>
+                      <fileset dir="${project.build.directory}" includes="bom.json" erroronmissingdir="false">
+                        <not>
+                          <containsregexp expression='^ {2}"components" : '/>
+                        </not>
+                      </fileset>
+                    </replaceregexp>
                     <contained module="raftify-jraft" group="com.alipay.sofa" artifact="bolt" version="${bolt.version}" license="Apache-2.0"
                                description="Only its class StringUtils, in raftify-jraft"/>
                     <contained module="raftify-jraft" group="com.alipay.sofa" artifact="jraft-core" version="${jraft.version}" license="Apache-2.0"/>

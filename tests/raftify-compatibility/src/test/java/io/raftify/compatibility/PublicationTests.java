@@ -117,7 +117,8 @@ class PublicationTests {
                 "pkg:maven/com.alipay.sofa/bolt@1.6.12?type=jar");
         for (String module : MODULES) {
             JsonNode sbom = sbom(module);
-            List<String> expected = module.startsWith("raftify-client") ? List.of() : engine;
+            boolean bringsEngine = !module.startsWith("raftify-client") && !module.equals("raftify-asm");
+            List<String> expected = bringsEngine ? engine : List.of();
 
             assertThat(sbom.path("components").findValuesAsString("purl"))
                     .as(module)
