@@ -363,9 +363,10 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     void checkForTables(long bytes) throws IOException {
         long free = free();
-        if (free - Math.max(kept / 4, lastPart()) < bytes) {
-            throw new IOException("Installing the snapshot needs another " + mebibytes(bytes) + " MiB, but only "
-                    + mebibytes(free) + " MiB are free for " + directory + ". Free or add space.");
+        if (free - leastForSnapshots() < bytes) {
+            throw new IOException("Installing the snapshot needs " + (mebibytes(bytes + leastForSnapshots()) + 1)
+                    + " MiB of free space, but " + directory + " has only " + mebibytes(free)
+                    + " MiB. Free or add space.");
         }
     }
 
