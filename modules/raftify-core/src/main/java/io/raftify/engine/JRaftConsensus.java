@@ -262,9 +262,10 @@ final class JRaftConsensus implements Consensus {
         try {
             Configuration members = node.getCurrentConf();
             standIfPromoted(members);
-            if (beganAsLearner) {
-                NonVoters.checkLeader(node);
+            if (beganAsLearner && node.getLeaderId() != null) {
+                Elections.checkTimeout(node); // The engine starts no election timer for a learner.
             }
+            Elections.endUnlimitedLease(node);
             last = new State(
                     parts.store().log().getFirstLogIndex(),
                     node.getLastLogIndex(),

@@ -3,24 +3,11 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 
 /** Corrects the engine for a member that does not vote when it starts. */
 final class NonVoters {
 
-    private static final Method ON_TIMEOUT = onTimeout();
-
     private NonVoters() {}
-
-    private static Method onTimeout() {
-        try {
-            Method method = NodeImpl.class.getDeclaredMethod("handleElectionTimeout");
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException anotherEngine) {
-            throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
-        }
-    }
 
     /**
      * With a single voter, the engine takes its whole log as committed at startup, even if that voter is another member. It then ignores the
@@ -35,17 +22,6 @@ final class NonVoters {
             commitIndex.setLong(ballotBox.get(node), node.getLastAppliedLogIndex());
         } catch (ReflectiveOperationException anotherEngine) {
             throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
-        }
-    }
-
-    /** Forgets a leader that has been silent for an election timeout: the engine starts no election timer for a learner. */
-    static void checkLeader(NodeImpl node) {
-        if (node.getLeaderId() != null) {
-            try {
-                ON_TIMEOUT.invoke(node);
-            } catch (ReflectiveOperationException failed) {
-                throw new IllegalStateException("The engine could not check its leader", failed);
-            }
         }
     }
 }

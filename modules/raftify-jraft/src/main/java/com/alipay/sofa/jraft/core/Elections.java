@@ -4,24 +4,26 @@ import com.alipay.sofa.jraft.Status;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
 
 /** What a member needs of the engine's elections, and the engine keeps to itself. */
 public final class Elections {
 
-    private static final MethodHandle HEARD_LEADER_LONG_AGO = MethodHandles.insertArguments(
-            method("updateLastLeaderTimestamp", MethodType.methodType(void.class, long.class)), 1, Long.MIN_VALUE / 2);
-    private static final MethodHandle TIMED_OUT = method("handleElectionTimeout", MethodType.methodType(void.class));
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+    private static final VarHandle LEADER_HEARD_AT;
+    private static final MethodHandle TIMED_OUT;
 
-    private Elections() {}
-
-    private static MethodHandle method(String name, MethodType type) {
+    static {
         try {
-            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
-                    .findVirtual(NodeImpl.class, name, type);
+            MethodHandles.Lookup engine = MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup());
+            LEADER_HEARD_AT = engine.findVarHandle(NodeImpl.class, "lastLeaderTimestamp", long.class);
+            TIMED_OUT = engine.findVirtual(NodeImpl.class, "handleElectionTimeout", MethodType.methodType(void.class));
         } catch (ReflectiveOperationException anotherEngine) {
             throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
         }
     }
+
+    private Elections() {}
 
     /**
      * Lets a member stand for election that was a learner when it started. The engine gives a learner no election timer, and none when it
@@ -43,7 +45,7 @@ public final class Elections {
      */
     public static void standAtOnce(NodeImpl node) {
         expireLeader(node);
-        run(TIMED_OUT, node);
+        checkTimeout(node);
     }
 
     /** Like {@link #standAtOnce}, for a follower that has lost the leader of this term. Does nothing in another term. */
@@ -55,12 +57,23 @@ public final class Elections {
 
     /** Makes the engine treat its leader as timed out until it hears from it again, so that it grants pre-votes. */
     public static void expireLeader(NodeImpl node) {
-        run(HEARD_LEADER_LONG_AGO, node);
+        LEADER_HEARD_AT.setVolatile(node, LONG_AGO);
     }
 
-    private static void run(MethodHandle method, NodeImpl node) {
+    /**
+     * Ends the unlimited lease of an only voter that has stepped down while it was adding a second voter. The engine renews that lease
+     * for the old voters just after it has stepped down, so the member would never stand for election again.
+     */
+    public static void endUnlimitedLease(NodeImpl node) {
+        if (node.getNodeState() == State.STATE_FOLLOWER) {
+            LEADER_HEARD_AT.compareAndSet(node, Long.MAX_VALUE, LONG_AGO);
+        }
+    }
+
+    /** Runs the check of the election timer. A follower forgets a leader that has been silent for an election timeout. */
+    public static void checkTimeout(NodeImpl node) {
         try {
-            method.invokeExact(node);
+            TIMED_OUT.invokeExact(node);
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {
