@@ -361,10 +361,12 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         return null;
     }
 
+    /** Ignores an open reserve. It may close during the installation, and a member that cannot finish one stops. */
     void checkForTables(long bytes) throws IOException {
         long free = free();
-        if (free - leastForSnapshots() < bytes) {
-            throw new IOException("Installing the snapshot needs " + (mebibytes(bytes + leastForSnapshots()) + 1)
+        long needed = bytes + Math.max(kept / 4, lastPart());
+        if (free < needed) {
+            throw new IOException("Installing the snapshot needs " + (mebibytes(needed) + 1)
                     + " MiB of free space, but " + directory + " has only " + mebibytes(free)
                     + " MiB. Free or add space.");
         }

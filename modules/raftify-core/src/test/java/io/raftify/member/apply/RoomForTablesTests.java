@@ -1,6 +1,5 @@
 package io.raftify.member.apply;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftify.node.PeerAddress;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RoomForTablesTests {
 
     @Test
-    void aReceivedSnapshotMayUseTheOpenReserve(@TempDir Path dataDir) throws IOException {
+    void aReceivedSnapshotNeedsTheSpaceThatTheClosedReserveKeeps(@TempDir Path dataDir) throws IOException {
         // A snapshot must leave a quarter of the closed reserve free, and 1/32 of the open one.
         long reserveMebibytes = 12 * (Files.getFileStore(dataDir).getUsableSpace() >> 20);
         RaftNodeSettings settings = RaftNodeSettings.builder()
@@ -38,13 +37,11 @@ class RoomForTablesTests {
                     },
                     store,
                     List::of);
+            room.reserve().open(Set.of(), Duration.ofHours(1), 1);
 
             assertThatIOException()
                     .isThrownBy(() -> room.checkForTables(100))
                     .withMessageContaining("needs " + (reserveMebibytes / 4 + 1) + " MiB of free space");
-
-            room.reserve().open(Set.of(), Duration.ofHours(1), 1);
-            assertThatCode(() -> room.checkForTables(100)).doesNotThrowAnyException();
         }
     }
 }
