@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -16,6 +17,7 @@ final class EngineInternals {
 
     private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
     private static final VarHandle BALLOT_BOX = field("ballotBox", BallotBox.class);
+    private static final VarHandle CONFIGURATION = field("conf", ConfigurationEntry.class);
     private static final VarHandle READ_LOCK = field("readLock", Lock.class);
     private static final VarHandle WRITE_LOCK = field("writeLock", Lock.class);
     private static final VarHandle SNAPSHOTS = field("snapshotExecutor", SnapshotExecutor.class);
@@ -25,6 +27,11 @@ final class EngineInternals {
     /** The reentrant lock under which the engine handles a request. */
     static Lock writeLock(NodeImpl node) {
         return (Lock) WRITE_LOCK.get(node);
+    }
+
+    /** The old and new members by which the engine counts votes. Guarded by {@link #writeLock}. */
+    static ConfigurationEntry configuration(NodeImpl node) {
+        return (ConfigurationEntry) CONFIGURATION.get(node);
     }
 
     /** Whether a leader's snapshot is being downloaded or loaded. */

@@ -114,7 +114,8 @@ final class JRaftConsensus implements Consensus {
                 settings.electionTimeout(), meta::getTerm, parts.rules()::lostDisk, parts.transport()::appearsDown);
         Succession succession = new Succession(
                 nodeId, settings.electionTimeout(), promise, meta::getTerm, new EngineCandidate(node, parts.replica()));
-        this.successionTimer = new SuccessionTimer(nodeId, succession, settings.electionTimeout());
+        this.successionTimer =
+                new SuccessionTimer(nodeId, succession, new OnlyVoter(node, promise), settings.electionTimeout());
         this.earlyHandOver = new EarlyHandOver(node, settings.electionTimeout());
         this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
@@ -265,7 +266,6 @@ final class JRaftConsensus implements Consensus {
             if (beganAsLearner && node.getLeaderId() != null) {
                 Elections.checkTimeout(node); // The engine starts no election timer for a learner.
             }
-            Elections.endUnlimitedLease(node);
             last = new State(
                     parts.store().log().getFirstLogIndex(),
                     node.getLastLogIndex(),

@@ -18,6 +18,7 @@ final class SuccessionTimer implements AutoCloseable {
 
     private final String self;
     private final Succession succession;
+    private final OnlyVoter onlyVoter;
     private final Duration electionTimeout;
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -25,9 +26,10 @@ final class SuccessionTimer implements AutoCloseable {
     /** Confined to the thread. */
     private @Nullable Future<?> next;
 
-    SuccessionTimer(String self, Succession succession, Duration electionTimeout) {
+    SuccessionTimer(String self, Succession succession, OnlyVoter onlyVoter, Duration electionTimeout) {
         this.self = self;
         this.succession = succession;
+        this.onlyVoter = onlyVoter;
         this.electionTimeout = electionTimeout;
         this.thread = MemberThreads.clock(self + "-election");
         thread.setRemoveOnCancelPolicy(true);
@@ -56,6 +58,7 @@ final class SuccessionTimer implements AutoCloseable {
         }
         long pause = electionTimeout.toNanos();
         try {
+            onlyVoter.unblockElection();
             pause = succession.check(System.nanoTime());
         } catch (RuntimeException failed) {
             if (!thread.isShutdown()) {

@@ -283,6 +283,16 @@ public final class DiskIdentity {
         return recovery == Recovery.ASKING || recovery == Recovery.CATCHING_UP;
     }
 
+    /** Whether this member began with an empty disk, and may still lack entries that were committed before. */
+    public boolean lacksCommittedEntries() {
+        return reentering() || storedIndex.getAsLong() < disks.getLeastIndexToLead();
+    }
+
+    /** Blocks on the disk. */
+    public void requireIndexToLead(long index) {
+        keep(disks.toBuilder().setLeastIndexToLead(Math.max(index, disks.getLeastIndexToLead())));
+    }
+
     /** Whether this member lost a disk, now or in an earlier life. */
     public boolean lostDisk() {
         return disks.getRecovery() != Recovery.NOTHING_LOST;
@@ -354,6 +364,9 @@ public final class DiskIdentity {
             return;
         }
         reports.put(peer, report);
+        boolean raisesLeastIndex = store.diskId() != null
+                && storedIndex.getAsLong() == 0
+                && report.getCommitIndex() > disks.getLeastIndexToLead();
         if (report.getOtherDiskKnown()) {
             introduced.remove(peer);
         } else {
@@ -371,6 +384,7 @@ public final class DiskIdentity {
             }
         }
         if (isSettled()
+                && !raisesLeastIndex
                 && !reentering()
                 && !report.getOtherDiskKnown()
                 && unmetDisks(report).isEmpty()) {
@@ -382,6 +396,9 @@ public final class DiskIdentity {
                 if (report.getOtherDiskKnown()) {
                     lostADisk(peer, report);
                 } else {
+                    if (raisesLeastIndex) {
+                        requireIndexToLead(report.getCommitIndex());
+                    }
                     learnDisks(report);
                     advance();
                 }

@@ -107,14 +107,16 @@ public final class FounderGuard {
     }
 
     /**
-     * The beginning of the log names the founder as the only voter. If its catching up after a lost disk is interrupted there, the engine
-     * elects it without a message to anybody.
+     * An old part of the log can name this member as the only voter. If the member began with an empty disk, and its catching up is
+     * interrupted there, the engine elects it without a message to anybody.
      */
     public void leaderChanged(@Nullable String leader) {
         leading = self.equals(leader);
-        if (leading && identity.reentering()) {
+        if (leading && identity.lacksCommittedEntries()) {
+            // Each restart adds an entry, so the length of the log proves nothing from now on.
+            identity.requireIndexToLead(Long.MAX_VALUE);
             failStop.fail("Member " + self
-                    + " elected itself before it had caught up after the loss of its disk: the part of the"
+                    + " elected itself before it had caught up with its cluster: the part of the"
                     + " log that it has names no other voter. It accepted no commands. Delete its data directory and start it again"
                     + " while every other member is up.");
         }

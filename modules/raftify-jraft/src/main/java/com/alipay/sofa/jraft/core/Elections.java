@@ -62,12 +62,11 @@ public final class Elections {
 
     /**
      * Ends the unlimited lease of an only voter that has stepped down while it was adding a second voter. The engine renews that lease
-     * for the old voters just after it has stepped down, so the member would never stand for election again.
+     * for the old voters just after it has stepped down, so the member would never stand for election again. To be called on a
+     * follower.
      */
     public static void endUnlimitedLease(NodeImpl node) {
-        if (node.getNodeState() == State.STATE_FOLLOWER) {
-            LEADER_HEARD_AT.compareAndSet(node, Long.MAX_VALUE, LONG_AGO);
-        }
+        LEADER_HEARD_AT.compareAndSet(node, Long.MAX_VALUE, LONG_AGO);
     }
 
     /** Runs the check of the election timer. A follower forgets a leader that has been silent for an election timeout. */
