@@ -301,6 +301,11 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void confirm(boolean byLease, ReadIndex answer) {
+        // The engine and the lease count the leader as a voter. A member can lead during its own removal.
+        if (!node.getCurrentConf().contains(self)) {
+            answer.failed("this member is no voter");
+            return;
+        }
         // Said in every question, whatever the engine's setting is: it never answers by its own idea of a lease alone.
         ReadOnlyType how = byLease && lease.holds() ? ReadOnlyType.READ_ONLY_LEASE_BASED : ReadOnlyType.READ_ONLY_SAFE;
         ReadIndexRequest request = question.toBuilder().setReadOnlyOptions(how).build();

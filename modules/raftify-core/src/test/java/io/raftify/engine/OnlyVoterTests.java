@@ -17,7 +17,12 @@ import io.raftify.node.Role;
 import io.raftify.transport.MemberTransport;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OnlyVoterTests {
 
+    private final Map<String, Consensus> engines = new ConcurrentHashMap<>();
     private volatile Predicate<EntryMeta> cutsTheLink = entry -> false;
     private volatile boolean wasCut;
 
@@ -77,6 +83,20 @@ class OnlyVoterTests {
         waitUntil(() -> wasCut && first.status().leading() && first.status().term() > term);
         first.write("after the removal");
         assertThat(first.read()).containsExactly("before the removal", "after the removal");
+    }
+
+    /** A removed member leads if it alone had stored its removal when the leader crashed. Here, the leader removes itself. */
+    @Test
+    void aRemovedLeaderDoesNotCountItselfAsTheOnlyVoter() {
+        first.write("before the removal");
+
+        cutsTheLink = entry -> entry.getOldPeersCount() == 0 && entry.getPeersCount() == 1;
+        Objects.requireNonNull(engines.get(first.name)).change(first.name, ClusterChange.Part.NONE, refusal -> {});
+        await().atMost(TestCluster.DEADLINE).pollInterval(Duration.ofMillis(1)).until(() -> wasCut);
+
+        assertThatThrownBy(
+                        () -> first.node.readIndex(TestCluster.ELECTION_TIMEOUT).join())
+                .isInstanceOf(CompletionException.class);
     }
 
     @Test
@@ -131,10 +151,12 @@ class OnlyVoterTests {
                     }
                     return method.invoke(parts.transport(), arguments);
                 });
-        return JRaftNodeProvider.parts()
+        Consensus engine = JRaftNodeProvider.parts()
                 .engines()
                 .create(new Consensus.Parts(
                         parts.settings(), parts.store(), watched, parts.snapshots(), parts.replica(), parts.rules()));
+        engines.put(parts.settings().nodeId(), engine);
+        return engine;
     }
 
     private void beforeAppend(ByteString append) throws InvalidProtocolBufferException {

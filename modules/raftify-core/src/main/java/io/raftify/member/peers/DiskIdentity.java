@@ -283,14 +283,16 @@ public final class DiskIdentity {
         return recovery == Recovery.ASKING || recovery == Recovery.CATCHING_UP;
     }
 
-    /** Whether this member began with an empty disk, and may still lack entries that were committed before. */
+    /** Whether this member began with an empty disk, and lacks entries that were committed before. */
     public boolean lacksCommittedEntries() {
-        return reentering() || storedIndex.getAsLong() < disks.getLeastIndexToLead();
+        return storedIndex.getAsLong() < disks.getLeastIndexToLead();
     }
 
     /** Blocks on the disk. */
     public void requireIndexToLead(long index) {
-        keep(disks.toBuilder().setLeastIndexToLead(Math.max(index, disks.getLeastIndexToLead())));
+        if (index != disks.getLeastIndexToLead()) {
+            keep(disks.toBuilder().setLeastIndexToLead(index));
+        }
     }
 
     /** Whether this member lost a disk, now or in an earlier life. */
@@ -364,9 +366,7 @@ public final class DiskIdentity {
             return;
         }
         reports.put(peer, report);
-        boolean raisesLeastIndex = store.diskId() != null
-                && storedIndex.getAsLong() == 0
-                && report.getCommitIndex() > disks.getLeastIndexToLead();
+        boolean empty = storedIndex.getAsLong() == 0;
         if (report.getOtherDiskKnown()) {
             introduced.remove(peer);
         } else {
@@ -384,7 +384,7 @@ public final class DiskIdentity {
             }
         }
         if (isSettled()
-                && !raisesLeastIndex
+                && !empty
                 && !reentering()
                 && !report.getOtherDiskKnown()
                 && unmetDisks(report).isEmpty()) {
@@ -396,8 +396,8 @@ public final class DiskIdentity {
                 if (report.getOtherDiskKnown()) {
                     lostADisk(peer, report);
                 } else {
-                    if (raisesLeastIndex) {
-                        requireIndexToLead(report.getCommitIndex());
+                    if (empty) {
+                        requireIndexToLead(reports.commitIndex(cluster()));
                     }
                     learnDisks(report);
                     advance();

@@ -110,9 +110,12 @@ public final class FounderGuard {
      * An old part of the log can name this member as the only voter. If the member began with an empty disk, and its catching up is
      * interrupted there, the engine elects it without a message to anybody.
      */
-    public void leaderChanged(@Nullable String leader) {
+    public void leaderChanged(@Nullable String leader, Supplier<Membership> inLog) {
         leading = self.equals(leader);
-        if (leading && identity.lacksCommittedEntries()) {
+        if (leading
+                && (identity.reentering()
+                        || (identity.lacksCommittedEntries()
+                                && inLog.get().voters().size() == 1))) {
             // Each restart adds an entry, so the length of the log proves nothing from now on.
             identity.requireIndexToLead(Long.MAX_VALUE);
             failStop.fail("Member " + self

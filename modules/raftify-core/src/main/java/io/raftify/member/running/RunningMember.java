@@ -558,7 +558,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     @Override
     public void leaderChanged(long term, @Nullable String leaderId) {
-        recovery.founder().leaderChanged(leaderId);
+        recovery.founder().leaderChanged(leaderId, () -> consensus.state().members());
         calls.format().leaderChanged(leaderId);
         standbyHost.betweenEntries(() -> referee.leads(self.equals(leaderId) ? term : 0));
         leader.set(leaderId);
