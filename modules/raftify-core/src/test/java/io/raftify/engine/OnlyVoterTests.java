@@ -121,7 +121,7 @@ class OnlyVoterTests {
         change(ClusterChange.addLearner(first.name, cluster.address(first.name)));
 
         waitUntil(() -> newcomer.status().role() == Role.FAILED
-                || newcomer.status().leading() && newcomer.status().caughtUp());
+                || (newcomer.status().leading() && newcomer.status().caughtUp()));
         assertThat(newcomer.status().failure()).contains("elected itself");
 
         // Each election adds an entry, so the log soon is as long as the cluster's.

@@ -81,7 +81,7 @@ public final class DiskIdentity {
     private final Set<String> announced = ConcurrentHashMap.newKeySet();
     private final Set<String> disputed = ConcurrentHashMap.newKeySet();
 
-    /** As it is on stable storage. Changed by {@code writing} alone. */
+    /** As it is on stable storage. Changed by {@code writing} alone, unless this member is about to stop. */
     private volatile KnownDisks disks;
 
     /**
@@ -396,8 +396,9 @@ public final class DiskIdentity {
                 if (report.getOtherDiskKnown()) {
                     lostADisk(peer, report);
                 } else {
-                    if (empty) {
-                        requireIndexToLead(reports.commitIndex(cluster()));
+                    if (empty && !reentering()) {
+                        long committed = Math.max(disks.getLeastIndexToLead(), reports.commitIndex(cluster()));
+                        requireIndexToLead(findsNoCluster() ? 0 : committed);
                     }
                     learnDisks(report);
                     advance();
