@@ -578,7 +578,10 @@ public final class DiskIdentity {
         }
         String met = disks.getPeersMap().get(peer);
         boolean known = theirs.isEmpty() || theirs.equals(met);
-        if (!known) {
+        MemberReport last = reports.of(peer);
+        boolean answeredFirst =
+                met == null && last != null && last.getInstance().equals(theirs);
+        if (!known && !answeredFirst) {
             // It was another disk of the peer that confirmed to know this member's.
             introduced.remove(peer);
         }

@@ -103,6 +103,20 @@ class DiskIdentityTest {
     }
 
     @Test
+    void a_peer_that_has_answered_stays_heard_when_it_asks_for_the_first_time() {
+        storedTerm.set(0);
+        try (MemberStore disk = FileMemberStore.open(directory.resolve("n2"), "test", "n2", 0)) {
+            introductions.answered(
+                    "n2", report(0, 0).toBuilder().setInstance(disk.diskId()).build());
+            introductions.answered("n3", report(0, 0));
+
+            ask(of("n2", disk));
+
+            assertThat(introductions.refusalOfIncoming("n3", vote(1))).isNull();
+        }
+    }
+
+    @Test
     void a_peer_that_returns_with_an_empty_directory_is_reported_as_normal() {
         try (MemberStore first = FileMemberStore.open(directory.resolve("n2"), "test", "n2", 0);
                 MemberStore second = FileMemberStore.open(directory.resolve("n2-again"), "test", "n2", 0);
