@@ -454,9 +454,11 @@ class AgreementScriptTests {
         cluster.perform(Kind.COMPARE, 0);
         cluster.settle();
         cluster.perform(Kind.CHANGE_INPUT, 1, 7);
-        int command = cluster.call(Call.INPUT_RESULT);
+        int beforeAnyCopy = cluster.call(Call.INPUT_RESULT);
+        assertThat(cluster.resolve(1, beforeAnyCopy)).isZero();
 
-        assertThat(cluster.resolve(1, command)).isZero();
+        int afterACopy = cluster.call(Call.INPUT_RESULT);
+        assertThat(cluster.resolve(1, afterACopy)).isZero();
     }
 
     @Test
