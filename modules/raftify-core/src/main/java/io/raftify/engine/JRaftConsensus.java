@@ -493,6 +493,9 @@ final class JRaftConsensus implements Consensus {
         successionTimer.close();
         // An engine that was never asked to start never says that it has stopped.
         boolean stopped = !initialised || isNodeStopped();
+        if (stopped) {
+            successionTimer.interrupt();
+        }
         inbound.close();
         stateMachine.close();
         senders.shutdownGracefully();

@@ -76,4 +76,9 @@ final class SuccessionTimer implements AutoCloseable {
     public void close() {
         thread.shutdown();
     }
+
+    /** To be called when the engine has stopped. A candidate may be waiting for its log, which never answers now. */
+    void interrupt() {
+        thread.shutdownNow();
+    }
 }
