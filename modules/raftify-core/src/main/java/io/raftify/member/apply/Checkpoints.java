@@ -323,7 +323,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
-    public void checkMerge() throws IOException {
+    public void checkGrowth() throws IOException {
         long stored = storedBytes();
         if (room.tablesMayGrow(space().freeBytes())) {
             storedWhenFull = -1;
@@ -332,11 +332,10 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
         } else if (stored > storedWhenFull + room.tolerance()) {
             throw room.tooLittle();
         }
-        checkDeletion();
     }
 
     @Override
-    public void checkDeletion() throws IOException {
+    public void checkMerge() throws IOException {
         room.checkForDeletion();
         progressAt = System.nanoTime();
     }

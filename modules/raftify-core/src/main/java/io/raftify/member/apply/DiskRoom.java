@@ -377,7 +377,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         requireFree(leastForSnapshots());
     }
 
-    /** Asked before a transaction that does not add to the rows in the table file, and so reuses its pages. */
+    /** Asked before each transaction of a merge. One that does not add to the rows in the table file reuses its pages. */
     void checkForDeletion() throws IOException {
         requireFree(lastPart());
     }

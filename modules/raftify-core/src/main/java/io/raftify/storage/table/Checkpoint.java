@@ -112,7 +112,7 @@ public final class Checkpoint {
     }
 
     /** Only after the snapshot is committed. May be repeated after a failure. */
-    void merge(RoomCheck room, BooleanSupplier urgent) throws IOException {
+    void merge(RoomCheck room, RoomCheck roomToGrow, BooleanSupplier urgent) throws IOException {
         Generation generation = set.generation();
         long merged = generation.header().merged();
         if (merged < number) {
@@ -134,6 +134,7 @@ public final class Checkpoint {
                         mergedBytes = (long) (changes.count() * bytesPerRow);
                         room.check();
                     },
+                    roomToGrow,
                     urgent);
         }
         layers = List.of();

@@ -116,18 +116,19 @@ final class Generation implements AutoCloseable {
     /** A transaction that survives a power cut. The last one of an earlier process may have failed to sync. */
     long syncedSequence() throws IOException {
         if (!written) {
-            mergeBatch(Rows.none(), NO_CHECKPOINT, 0, true);
+            mergeBatch(Rows.none(), NO_CHECKPOINT, 0, () -> {}, true);
         }
         return header.sequence();
     }
 
     /** Applies ascending changes in several transactions. Repeating it, in part or in full, has no further effect. */
     void merge(Rows changes, long checkpoint, long nextTable, RoomCheck room) throws IOException {
-        merge(changes, checkpoint, nextTable, room, () -> true);
+        merge(changes, checkpoint, nextTable, room, () -> {}, () -> true);
     }
 
     /** Unless it is urgent, the merge uses small transactions and leaves the disk to the log half of the time. */
-    void merge(Rows changes, long checkpoint, long nextTable, RoomCheck room, BooleanSupplier urgent)
+    void merge(
+            Rows changes, long checkpoint, long nextTable, RoomCheck room, RoomCheck roomToGrow, BooleanSupplier urgent)
             throws IOException {
         long lastNanos = 0;
         do {
@@ -138,7 +139,7 @@ final class Generation implements AutoCloseable {
                 pauseAfter(lastNanos);
             }
             long start = System.nanoTime();
-            mergeBatch(changes, checkpoint, nextTable, hurry);
+            mergeBatch(changes, checkpoint, nextTable, roomToGrow, hurry);
             lastNanos = System.nanoTime() - start;
         } while (changes.peek() != null);
     }
@@ -148,17 +149,21 @@ final class Generation implements AutoCloseable {
         LockSupport.parkNanos(Math.min(transactionNanos, MAX_PAUSE_NANOS));
     }
 
-    private void mergeBatch(Rows changes, long checkpoint, long nextTable, boolean urgent) throws IOException {
+    private void mergeBatch(Rows changes, long checkpoint, long nextTable, RoomCheck roomToGrow, boolean urgent)
+            throws IOException {
         writing.lock();
         try {
             Generation next = successor;
             if (next != null) {
-                next.mergeBatch(changes, checkpoint, nextTable, urgent);
+                next.mergeBatch(changes, checkpoint, nextTable, roomToGrow, urgent);
                 return;
             }
             FileHeader before = header;
             Block.Encoder encoder = new Block.Encoder(id, before.sequence() + 1, file.blockBytes());
             BlockRewrite rewrite = new BlockRewrite(this::covering, encoder, changes, urgent, file.writableBytes());
+            if (difference(rewrite, Block::end) > 0) {
+                roomToGrow.check();
+            }
             for (PinnedView view : views) {
                 view.preserve(before, rewrite.removed());
             }

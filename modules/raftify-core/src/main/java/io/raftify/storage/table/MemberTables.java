@@ -40,10 +40,8 @@ public final class MemberTables implements AutoCloseable {
             check();
         }
 
-        /** Like {@link #check}, before a transaction that only deletes rows. */
-        default void checkDeletion() throws IOException {
-            check();
-        }
+        /** Called after {@link #checkMerge} if the transaction makes the stored rows larger. */
+        default void checkGrowth() throws IOException {}
 
         @Override
         default Thread newThread(Runnable merge) {
@@ -82,7 +80,7 @@ public final class MemberTables implements AutoCloseable {
         this.onDisk = provider != null && provider.seemsUsable(this.directory.dataDir());
         this.owner = owner;
         this.checkpointBytes = checkpointBytes;
-        this.merger = new Merger(owner, owner::checkMerge, owner::checkDeletion, this::isFull);
+        this.merger = new Merger(owner, owner::checkMerge, owner::checkGrowth, this::isFull);
         this.current = new TableSet(this.directory, owner, checkpointBytes);
         leftovers.addAll(this.directory.files());
     }
@@ -160,7 +158,7 @@ public final class MemberTables implements AutoCloseable {
     public void flush() throws IOException {
         Checkpoint checkpoint = freeze();
         if (checkpoint != null) {
-            checkpoint.merge(owner, () -> true);
+            checkpoint.merge(owner, () -> {}, () -> true);
         }
     }
 

@@ -18,17 +18,17 @@ final class Merger {
 
     private final ThreadFactory threads;
     private final RoomCheck room;
-    private final RoomCheck roomToDelete;
+    private final RoomCheck roomToGrow;
     private final BooleanSupplier urgent;
     private final AtomicReference<@Nullable Checkpoint> unmerged = new AtomicReference<>();
     private @Nullable Thread thread;
     private volatile @Nullable String blocked;
 
     /** @param urgent whether commands wait for the merge */
-    Merger(ThreadFactory threads, RoomCheck room, RoomCheck roomToDelete, BooleanSupplier urgent) {
+    Merger(ThreadFactory threads, RoomCheck room, RoomCheck roomToGrow, BooleanSupplier urgent) {
         this.threads = threads;
         this.room = room;
-        this.roomToDelete = roomToDelete;
+        this.roomToGrow = roomToGrow;
         this.urgent = urgent;
     }
 
@@ -104,12 +104,12 @@ final class Merger {
     }
 
     private void merge(Checkpoint checkpoint) throws IOException {
-        RoomCheck step = step(checkpoint, roomToDelete);
+        RoomCheck step = step(checkpoint, room);
         if (blocked != null) {
             checkpoint.collectGarbage(step, () -> true); // Its pages may be all the space that there is.
         }
         long start = System.nanoTime();
-        checkpoint.merge(step(checkpoint, room), urgent);
+        checkpoint.merge(step, step(checkpoint, roomToGrow), urgent);
         log.debug(
                 "Merged a checkpoint into {} in {} ms",
                 checkpoint.set().directory().path(),

@@ -105,6 +105,30 @@ class TableCheckpointTests {
         assertThat(member.tables.isFull()).isTrue();
     }
 
+    @Test
+    void deletionsAreMergedWhileTheRowsMayNotGrow() throws IOException {
+        member.fill(5_000, 1);
+        member.checkpoint();
+        long full = member.tables.storedBytes();
+        member.mayGrow = false;
+
+        for (int row = 0; row < 4_000; row++) {
+            member.table("t").remove(key(row));
+        }
+        member.checkpoint();
+        long thinned = member.tables.storedBytes();
+        assertThat(thinned).isLessThan(full / 2);
+
+        member.fill(5_000, 2);
+        member.tables.committed(member.writeSnapshot());
+        until(() -> member.tables.mergeBlocked() != null);
+        assertThat(member.tables.storedBytes()).isEqualTo(thinned);
+
+        member.mayGrow = true;
+        member.awaitMerge();
+        member.assertFilled(5_000, 2);
+    }
+
     @Tag("slow")
     @Test
     void mergeContinuesWhenAFullDiskHasSpaceAgain() throws Exception {

@@ -34,6 +34,8 @@ final class TableFixture implements MemberTables.Owner, AutoCloseable {
     /** How many more transactions the merge may run before the disk seems full. */
     final AtomicInteger mergeSteps = new AtomicInteger(Integer.MAX_VALUE);
 
+    volatile boolean mayGrow = true;
+
     final Path directory;
     volatile boolean durable = true;
     volatile @Nullable IOException failure;
@@ -148,6 +150,13 @@ final class TableFixture implements MemberTables.Owner, AutoCloseable {
     @Override
     public boolean isDurable() {
         return durable;
+    }
+
+    @Override
+    public void checkGrowth() throws IOException {
+        if (!mayGrow) {
+            throw new IOException("The rows may not grow");
+        }
     }
 
     @Override
