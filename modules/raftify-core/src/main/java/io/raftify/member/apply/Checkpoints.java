@@ -323,21 +323,21 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
-    public void checkGrowth() throws IOException {
-        long stored = storedBytes();
+    public void checkMerge() throws IOException {
         if (room.tablesMayGrow(space().freeBytes())) {
             storedWhenFull = -1;
         } else if (storedWhenFull < 0) {
-            storedWhenFull = stored;
-        } else if (stored > storedWhenFull + room.tolerance()) {
-            throw room.tooLittle();
+            storedWhenFull = storedBytes();
         }
+        room.checkForDeletion();
+        progressAt = System.nanoTime();
     }
 
     @Override
-    public void checkMerge() throws IOException {
-        room.checkForDeletion();
-        progressAt = System.nanoTime();
+    public void checkGrowth() throws IOException {
+        if (storedWhenFull >= 0 && storedBytes() > storedWhenFull + room.tolerance()) {
+            throw room.tooLittle();
+        }
     }
 
     @Override

@@ -38,6 +38,8 @@ final class Merger {
             Thread started = threads.newThread(this::run);
             started.start();
             thread = started;
+        } else if (blocked != null) {
+            wake(); // This checkpoint may delete enough rows.
         }
     }
 
