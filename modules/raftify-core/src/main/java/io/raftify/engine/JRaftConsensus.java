@@ -96,9 +96,15 @@ final class JRaftConsensus implements Consensus {
         this.meta = new TermAndVote(parts.store()) {
             @Override
             public boolean setTermAndVotedFor(long term, PeerId peer) {
+                // A candidate stores a vote for itself first, and steps down if that fails.
+                boolean stands = peerId.equals(peer);
+                if (stands
+                        && node.getCurrentConf().size() == 1
+                        && !parts.replica().mayLeadAlone()) {
+                    return false;
+                }
                 boolean stored = super.setTermAndVotedFor(term, peer);
-                // A candidate stores a vote for itself first.
-                if (stored && peerId.equals(peer)) {
+                if (stored && stands) {
                     parts.replica().electionStarted(term);
                 }
                 return stored;

@@ -14,6 +14,7 @@ import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.wire.KnownDisks;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.Role;
+import io.raftify.storage.TermAndVote;
 import io.raftify.transport.MemberTransport;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -113,8 +114,7 @@ class OnlyVoterTests {
         second.write("three");
         cluster.stop(first.name);
         cluster.wipe(first.name);
-        waitUntil(() -> !KnownDisks.parseFrom(second.store().record(DiskIdentity.RECORD))
-                .containsPeers(first.name));
+        waitUntil(() -> !disksOf(second).containsPeers(first.name));
 
         cutsTheLink = entry -> true;
         TestCluster.Member newcomer = cluster.start(first.name);
@@ -123,16 +123,41 @@ class OnlyVoterTests {
         waitUntil(() -> newcomer.status().role() == Role.FAILED
                 || (newcomer.status().leading() && newcomer.status().caughtUp()));
         assertThat(newcomer.status().failure()).contains("elected itself");
+        // A vote or an entry of its own would change what the member finds after a restart.
+        assertThat(new TermAndVote(newcomer.store()).getVotedFor().isEmpty()).isTrue();
 
-        // Each election adds an entry, so the log soon is as long as the cluster's.
         cluster.stop(first.name);
-        for (long restarts = second.status().lastIndex(); restarts > 0; restarts--) {
-            assertThatThrownBy(() -> cluster.start(first.name).writeOnce("alone"))
-                    .hasMessageContaining("elected itself");
-            if (cluster.running().size() == 2) {
-                cluster.stop(first.name);
-            }
-        }
+        assertThatThrownBy(() -> cluster.start(first.name)).hasMessageContaining("elected itself");
+    }
+
+    @Test
+    void aMemberThatJoinedEmptyLeadsAloneAfterItsTermHasRisen() throws Exception {
+        first.write("before the removal");
+        change(ClusterChange.remove(second.name));
+        cluster.stop(second.name);
+        cluster.wipe(second.name);
+        waitUntil(() -> !disksOf(first).containsPeers(second.name));
+        TestCluster.Member joined = cluster.start(second.name);
+        waitUntil(() -> disksOf(joined).getNewcomer());
+        change(ClusterChange.addLearner(joined.name, cluster.address(joined.name)));
+        change(ClusterChange.promote(joined.name));
+        change(ClusterChange.remove(first.name));
+        cluster.stop(first.name);
+        waitUntil(() -> !disksOf(joined).getNewcomer());
+
+        // The same as a crash between its vote and its first entry.
+        TermAndVote vote = new TermAndVote(joined.store());
+        assertThat(vote.setTerm(vote.getTerm() + 1)).isTrue();
+        cluster.stop(joined.name);
+
+        TestCluster.Member restarted = cluster.start(joined.name);
+        restarted.write("alone");
+        assertThat(restarted.read()).containsExactly("before the removal", "alone");
+    }
+
+    private static KnownDisks disksOf(TestCluster.Member member) throws InvalidProtocolBufferException {
+        byte[] record = member.store().record(DiskIdentity.RECORD);
+        return record == null ? KnownDisks.getDefaultInstance() : KnownDisks.parseFrom(record);
     }
 
     private static void waitUntil(Callable<Boolean> condition) {

@@ -85,6 +85,15 @@ public interface Replica {
     /** @param leaderId null if none is known any more */
     void leaderChanged(long term, @Nullable String leaderId);
 
+    /**
+     * Asked before the only voter votes for itself. A member that refuses has failed.
+     *
+     * @since 0.1.0
+     */
+    default boolean mayLeadAlone() {
+        return true;
+    }
+
     /** This member stands for election. */
     default void electionStarted(long term) {
         electionStarted();

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +75,7 @@ public final class DiskIdentity {
     private final Executor writing;
     private final LongSupplier storedTerm;
     private final LongSupplier storedIndex;
+    private final LongUnaryOperator termAt;
     private final String process = UUID.randomUUID().toString();
 
     private final Set<String> introduced = ConcurrentHashMap.newKeySet();
@@ -81,7 +83,7 @@ public final class DiskIdentity {
     private final Set<String> announced = ConcurrentHashMap.newKeySet();
     private final Set<String> disputed = ConcurrentHashMap.newKeySet();
 
-    /** As it is on stable storage. Changed by {@code writing} alone, unless this member is about to stop. */
+    /** As it is on stable storage. Changed by {@code writing} alone. */
     private volatile KnownDisks disks;
 
     /**
@@ -97,6 +99,9 @@ public final class DiskIdentity {
     private volatile long outsideSince;
 
     private volatile boolean removed;
+
+    /** The term and the commit index in the first report of a leader that this process has received. */
+    private volatile @Nullable LogPosition firstLeader;
 
     /** As what follows, used by the clock's thread alone. */
     private int looksWhileWaiting;
@@ -115,7 +120,8 @@ public final class DiskIdentity {
             MemberStore store,
             Executor writing,
             LongSupplier storedTerm,
-            LongSupplier storedIndex) {
+            LongSupplier storedIndex,
+            LongUnaryOperator termAt) {
         this.self = self;
         this.members = members;
         this.store = store;
@@ -123,6 +129,7 @@ public final class DiskIdentity {
         this.writing = writing;
         this.storedTerm = storedTerm;
         this.storedIndex = storedIndex;
+        this.termAt = termAt;
         settle();
     }
 
@@ -274,7 +281,10 @@ public final class DiskIdentity {
 
     /** Whether there is reason to ask the peer at once, and not in a while. */
     boolean eager(String peer) {
-        return !introduced.contains(peer) || reentering() || !isSettled();
+        return !introduced.contains(peer)
+                || reentering()
+                || !isSettled()
+                || (disks.getNewcomer() && firstLeader == null);
     }
 
     /** Whether this member lost a disk and has not got everything back yet. */
@@ -283,16 +293,33 @@ public final class DiskIdentity {
         return recovery == Recovery.ASKING || recovery == Recovery.CATCHING_UP;
     }
 
-    /** Whether this member began with an empty disk, and lacks entries that were committed before. */
-    public boolean lacksCommittedEntries() {
-        return storedIndex.getAsLong() < disks.getLeastIndexToLead();
+    /** A member in memory is new at every start, even if the cluster has a voter of its name. */
+    private boolean beginsToCatchUp() {
+        return !disks.getNewcomer()
+                && (store.diskId() == null ? reports.showCluster() && storedIndex.getAsLong() == 0 : isJoining());
     }
 
-    /** Blocks on the disk. */
-    public void requireIndexToLead(long index) {
-        if (index != disks.getLeastIndexToLead()) {
-            keep(disks.toBuilder().setLeastIndexToLead(index));
+    /** Whether this member is new, and its log may end at a time when a former member of its name was a voter. */
+    private boolean mayHaveOldMembers() {
+        LogPosition target = firstLeader;
+        return disks.getNewcomer() && (target == null || storedEnd().compareTo(target) < 0);
+    }
+
+    /** Whether the log may end while a former member of this name was the only voter. The leader that sent it then has a later term. */
+    public boolean mayBeFormerOnlyVoter() {
+        return mayHaveOldMembers() && storedEnd().term() < storedTerm.getAsLong();
+    }
+
+    /** Records the end of a new member's first catching up. May block on the disk. */
+    public void checkFirstCatchUp(boolean leading) {
+        if (disks.getNewcomer() && (leading || !mayHaveOldMembers() || findsNoCluster())) {
+            keep(disks.toBuilder().setNewcomer(false));
         }
+    }
+
+    private LogPosition storedEnd() {
+        long index = storedIndex.getAsLong();
+        return new LogPosition(termAt.applyAsLong(index), index);
     }
 
     /** Whether this member lost a disk, now or in an earlier life. */
@@ -366,7 +393,7 @@ public final class DiskIdentity {
             return;
         }
         reports.put(peer, report);
-        boolean empty = storedIndex.getAsLong() == 0;
+        boolean begins = beginsToCatchUp();
         if (report.getOtherDiskKnown()) {
             introduced.remove(peer);
         } else {
@@ -374,6 +401,9 @@ public final class DiskIdentity {
         }
         // A member's own log may lack the entry that removed it. The leader knows.
         if (report.getRole() == MemberReport.ReportedRole.LEADER && report.getTerm() >= storedTerm.getAsLong()) {
+            if (firstLeader == null) {
+                firstLeader = new LogPosition(report.getTerm(), report.getCommitIndex());
+            }
             if (report.containsMembers(self) || storedIndex.getAsLong() == 0) {
                 belongs();
             } else if (outsideSince == 0) {
@@ -384,7 +414,7 @@ public final class DiskIdentity {
             }
         }
         if (isSettled()
-                && !empty
+                && !begins
                 && !reentering()
                 && !report.getOtherDiskKnown()
                 && unmetDisks(report).isEmpty()) {
@@ -392,14 +422,13 @@ public final class DiskIdentity {
         }
         try {
             writing.execute(() -> {
+                if (begins) {
+                    keep(disks.toBuilder().setNewcomer(true));
+                }
                 settle();
                 if (report.getOtherDiskKnown()) {
                     lostADisk(peer, report);
                 } else {
-                    if (empty && !reentering()) {
-                        long committed = Math.max(disks.getLeastIndexToLead(), reports.commitIndex(cluster()));
-                        requireIndexToLead(findsNoCluster() ? 0 : committed);
-                    }
                     learnDisks(report);
                     advance();
                 }
@@ -615,6 +644,8 @@ public final class DiskIdentity {
     }
 
     private ByteString complete(MemberReport.Builder report) {
+        // The leader may promote this member because of this report.
+        checkFirstCatchUp(false);
         LogPosition end = LogPosition.endOf(store);
         if (end != null && end.index() == report.getLastIndex()) {
             report.setLastTerm(end.term());
@@ -628,7 +659,8 @@ public final class DiskIdentity {
     /** Why a peer's request may not be dealt with; null if it may. */
     public @Nullable String refusalOfIncoming(String peer, PeerMessage request) {
         KnownDisks now = disks;
-        String general = isJoining() && request.seeksVote() ? self + " is new to the cluster" : refusal(now, peer);
+        boolean isNew = isJoining() && (request.seeksVote() || !now.getNewcomer());
+        String general = isNew ? self + " is new to the cluster" : refusal(now, peer);
         if (general != null || now.getRecovery() == Recovery.NOTHING_LOST) {
             return general;
         }
@@ -647,7 +679,10 @@ public final class DiskIdentity {
     /** Why a request may not be sent to a peer; null if it may. */
     public @Nullable String refusalOfOutgoing(String peer, PeerMessage request) {
         KnownDisks now = disks;
-        String general = isJoining() && request.seeksVote() ? self + " is new to the cluster" : refusal(now, peer);
+        // Every election begins with a pre-vote, unless a leader hands over to a member that has its whole log.
+        boolean isNew = (isJoining() && request.seeksVote())
+                || (request.kind() == PeerMessage.Kind.PRE_VOTE && store.diskId() != null && mayHaveOldMembers());
+        String general = isNew ? self + " is new to the cluster" : refusal(now, peer);
         if (general != null || now.getRecovery() == Recovery.NOTHING_LOST) {
             return general;
         }

@@ -31,7 +31,8 @@ public record PeerParts(
                 context.store(),
                 context.disk(),
                 consensus::storedTerm,
-                () -> apply.storedIndex(consensus));
+                () -> apply.storedIndex(consensus),
+                consensus::termAt);
         ClusterTime time = new ClusterTime(
                 self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
         ClockWarnings clockWarnings = new ClockWarnings(self, time);

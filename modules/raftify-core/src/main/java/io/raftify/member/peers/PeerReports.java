@@ -44,15 +44,6 @@ final class PeerReports {
         return confirming;
     }
 
-    /** The highest commit index that a member of this cluster reports. */
-    synchronized long commitIndex(String cluster) {
-        return last.values().stream()
-                .filter(report -> report.getCluster().equals(cluster))
-                .mapToLong(MemberReport::getCommitIndex)
-                .max()
-                .orElse(0);
-    }
-
     /** Whether any peer has entries. */
     boolean showCluster() {
         return newest != null;

@@ -106,23 +106,23 @@ public final class FounderGuard {
         }
     }
 
-    /**
-     * An old part of the log can name this member as the only voter. If the member began with an empty disk, and its catching up is
-     * interrupted there, the engine elects it without a message to anybody.
-     */
-    public void leaderChanged(@Nullable String leader, Supplier<Membership> inLog) {
+    public void leaderChanged(@Nullable String leader) {
         leading = self.equals(leader);
-        if (leading
-                && (identity.reentering()
-                        || (identity.lacksCommittedEntries()
-                                && inLog.get().voters().size() == 1))) {
-            // Each restart adds an entry, so the length of the log proves nothing from now on.
-            identity.requireIndexToLead(Long.MAX_VALUE);
+    }
+
+    /**
+     * Stops a member that is still catching up. An old part of the log can name it as the only voter, so the engine would elect it
+     * without a message to anybody.
+     */
+    public boolean mayLeadAlone() {
+        if (identity.reentering() || (newCluster.refusal() == null && identity.mayBeFormerOnlyVoter())) {
             failStop.fail("Member " + self
-                    + " elected itself before it had caught up with its cluster: the part of the"
-                    + " log that it has names no other voter. It accepted no commands. Delete its data directory and start it again"
+                    + " would have elected itself before it had caught up with its cluster: the part of the"
+                    + " log that it has names no other voter. It accepted no commands. Move its data directory aside and start it again"
                     + " while every other member is up.");
+            return false;
         }
+        return true;
     }
 
     private boolean isOnlyVoter() {

@@ -279,6 +279,7 @@ public final class RunningMember implements Replica, PeerRules {
             if (current) {
                 peers.time().votersAreCurrent();
             }
+            peers.identity().checkFirstCatchUp(self.equals(leader.get()));
             recovery.founder().stopIfClaimed();
             members.tell(peers.watch().addresses());
             if (leader.get() == null && peers.identity().isToLeadFirst()) {
@@ -558,7 +559,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     @Override
     public void leaderChanged(long term, @Nullable String leaderId) {
-        recovery.founder().leaderChanged(leaderId, () -> consensus.state().members());
+        recovery.founder().leaderChanged(leaderId);
         calls.format().leaderChanged(leaderId);
         standbyHost.betweenEntries(() -> referee.leads(self.equals(leaderId) ? term : 0));
         leader.set(leaderId);
@@ -576,6 +577,11 @@ public final class RunningMember implements Replica, PeerRules {
     @Override
     public void timed(TimingListener.Step step, long nanos) {
         listeners.timed(step, nanos);
+    }
+
+    @Override
+    public boolean mayLeadAlone() {
+        return recovery.founder().mayLeadAlone();
     }
 
     @Override

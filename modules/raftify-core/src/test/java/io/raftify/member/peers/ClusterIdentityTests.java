@@ -33,7 +33,7 @@ class ClusterIdentityTests {
             return Set.of("n1", "n2");
         };
         try (MemberStore store = MemberParts.openStore(settings)) {
-            DiskIdentity identity = new DiskIdentity("n1", members, store, disk::add, () -> 0, () -> 0);
+            DiskIdentity identity = new DiskIdentity("n1", members, store, disk::add, () -> 0, () -> 0, index -> 0);
             MemberReport report =
                     MemberReport.newBuilder().setCluster("existing").build();
             identity.answered("n2", report.toBuilder().setOtherDiskKnown(true).build());

@@ -49,7 +49,14 @@ class DiskIdentityTest {
     }
 
     private DiskIdentity of(String self, MemberStore itsStore) {
-        return new DiskIdentity(self, () -> members, itsStore, Runnable::run, storedTerm::get, storedIndex::get);
+        return new DiskIdentity(
+                self,
+                () -> members,
+                itsStore,
+                Runnable::run,
+                storedTerm::get,
+                storedIndex::get,
+                index -> storedTerm.get());
     }
 
     @Test

@@ -33,7 +33,7 @@ class PeerWatchTest {
             .build();
     private final Map<String, ByteString> reports = new HashMap<>();
     private final DiskIdentity introductions = new DiskIdentity(
-            "n1", settings.peers()::keySet, new InMemoryMemberStore(), Runnable::run, () -> 1, () -> 1);
+            "n1", settings.peers()::keySet, new InMemoryMemberStore(), Runnable::run, () -> 1, () -> 1, index -> 1);
     private final Set<String> unreachable = new HashSet<>();
     private final MemberTransport transport = new ConnectedTransport() {
         @Override

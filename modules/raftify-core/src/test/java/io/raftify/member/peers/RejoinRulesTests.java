@@ -236,7 +236,13 @@ class RejoinRulesTests {
                 .build();
         store.keep(DiskIdentity.RECORD, disks.toByteArray());
         identity = new DiskIdentity(
-                "n1", () -> Set.of("n1", "n2", "n3"), store, Runnable::run, () -> term, store.log()::getLastLogIndex);
+                "n1",
+                () -> Set.of("n1", "n2", "n3"),
+                store,
+                Runnable::run,
+                () -> term,
+                store.log()::getLastLogIndex,
+                index -> term);
     }
 
     private void append(long inTerm, long upTo) {
