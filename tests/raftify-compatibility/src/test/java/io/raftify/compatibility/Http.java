@@ -31,7 +31,9 @@ record Http(int port) {
             return JsonMapper.shared().readTree(response.body());
         }
         String message = method + " " + path + " returned " + response.statusCode() + ": " + response.body();
-        if (response.statusCode() == 503 || response.statusCode() == 504) {
+        // A Tomcat that begins to stop skips the headers, and then rejects the request for lack of a host.
+        boolean stopping = response.body().contains("<title>HTTP Status 400");
+        if (stopping || response.statusCode() == 503 || response.statusCode() == 504) {
             throw new IOException(message);
         }
         throw new IllegalStateException(message);

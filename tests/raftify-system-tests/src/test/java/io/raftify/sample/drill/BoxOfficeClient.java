@@ -65,6 +65,10 @@ final class BoxOfficeClient {
                             ? JSON.readTree(response.body()).path("ticket").longValue()
                             : 0);
         }
+        // A Tomcat that begins to stop skips the headers, and then rejects the request for lack of a host.
+        if (response.body().contains("<title>HTTP Status 400")) {
+            return new Answer.NothingDone("the web server is stopping");
+        }
         return switch (status) {
             case 409 -> new Answer.Taken();
             case 503 -> new Answer.NothingDone(detail(response));
