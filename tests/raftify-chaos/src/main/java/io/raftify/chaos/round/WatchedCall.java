@@ -17,9 +17,16 @@ public final class WatchedCall {
     public static CompletableFuture<Reply> begin(
             String member, Action action, Duration deadline, Supplier<CompletableFuture<String>> call) {
         long invoked = System.nanoTime();
-        return call.get().handle((value, failure) -> {
+        Duration waitedBefore = RunQueue.waited();
+        CompletableFuture<String> begun = call.get();
+        // The first command of a process is slow to serialize. Time in which this thread computes or blocks still
+        // counts.
+        Duration waitedBeyondHiccups = RunQueue.waited().minus(waitedBefore).minus(HICCUPS.since(invoked));
+        Duration starved = waitedBeyondHiccups.isNegative() ? Duration.ZERO : waitedBeyondHiccups;
+        return begun.handle((value, failure) -> {
             Duration late = Duration.ofNanos(System.nanoTime() - invoked).minus(deadline);
-            Duration allowed = deadline.dividedBy(10).plus(HICCUPS.since(invoked));
+            Duration allowed =
+                    deadline.dividedBy(10).plus(HICCUPS.since(invoked)).plus(starved);
             if (late.compareTo(allowed) > 0) {
                 throw new UnpromisedException("A call at " + member + " ended " + late.toMillis()
                         + " ms after its deadline of " + deadline.toMillis() + " ms; " + allowed.toMillis()
