@@ -12,15 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a started engine does not expose. */
+/** Gives access to what a started engine does not expose. */
 final class EngineInternals {
 
-    private static final VarHandle LOG_MANAGER = field("logManager", LogManager.class);
-    private static final VarHandle BALLOT_BOX = field("ballotBox", BallotBox.class);
-    private static final VarHandle CONFIGURATION = field("conf", ConfigurationEntry.class);
-    private static final VarHandle READ_LOCK = field("readLock", Lock.class);
-    private static final VarHandle WRITE_LOCK = field("writeLock", Lock.class);
-    private static final VarHandle SNAPSHOTS = field("snapshotExecutor", SnapshotExecutor.class);
+    private static final VarHandle LOG_MANAGER = field(NodeImpl.class, "logManager", LogManager.class);
+    private static final VarHandle BALLOT_BOX = field(NodeImpl.class, "ballotBox", BallotBox.class);
+    private static final VarHandle COMMIT_INDEX = field(BallotBox.class, "lastCommittedIndex", long.class);
+    private static final VarHandle CONFIGURATION = field(NodeImpl.class, "conf", ConfigurationEntry.class);
+    private static final VarHandle READ_LOCK = field(NodeImpl.class, "readLock", Lock.class);
+    private static final VarHandle WRITE_LOCK = field(NodeImpl.class, "writeLock", Lock.class);
+    private static final VarHandle SNAPSHOTS = field(NodeImpl.class, "snapshotExecutor", SnapshotExecutor.class);
 
     private EngineInternals() {}
 
@@ -51,6 +52,14 @@ final class EngineInternals {
         return ballots == null ? 0 : ballots.getLastCommittedIndex();
     }
 
+    /**
+     * With a single voter, the engine takes its whole log as committed at startup, even if that voter is another member. It then ignores the
+     * leader's commit index, and applies nothing until the next command. Call this before the first append arrives.
+     */
+    static void resetCommitIndex(NodeImpl node) {
+        COMMIT_INDEX.set((BallotBox) BALLOT_BOX.get(node), node.getLastAppliedLogIndex());
+    }
+
     /** The voters of the newest configuration; null if reading them would wait for the engine's lock. */
     static @Nullable Set<String> votersIfUnlocked(NodeImpl node) {
         Lock lock = (Lock) READ_LOCK.get(node);
@@ -70,10 +79,9 @@ final class EngineInternals {
         }
     }
 
-    private static VarHandle field(String name, Class<?> type) {
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
         try {
-            return MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
-                    .findVarHandle(NodeImpl.class, name, type);
+            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
         } catch (ReflectiveOperationException anotherEngine) {
             throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
         }

@@ -180,7 +180,7 @@ final class JRaftConsensus implements Consensus {
         }
         parts.store().activate();
         if (!node.getCurrentConf().contains(self)) {
-            NonVoters.resetCommitIndex(node);
+            EngineInternals.resetCommitIndex(node);
         }
         beganAsLearner = node.getCurrentConf().getLearners().contains(self);
         PromiseRecord record = new PromiseRecord(parts.store(), settings.electionTimeout());
