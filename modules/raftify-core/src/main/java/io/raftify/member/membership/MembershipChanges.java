@@ -227,13 +227,16 @@ public final class MembershipChanges implements AutoCloseable {
             String leader = known != null ? known : peers.leader();
             if (leader != null) {
                 ChangeAnswer answer = ask(leader, request, Duration.ofNanos(Math.min(left, LONGEST_STEP_NANOS)));
-                reason = answer.getReason();
+                // The deadline cuts the last request short, so the previous answer has the better reason.
+                if (!needed || deadline - System.nanoTime() > 0) {
+                    reason = answer.getReason();
+                }
                 switch (answer.getProgress()) {
                     case DONE -> {
                         awaitKnownHere(change, deadline);
                         return needed;
                     }
-                    case REFUSED -> throw rejected(reason);
+                    case REFUSED -> throw rejected(answer.getReason());
                     case NOT_YET, UNRECOGNIZED -> needed = true;
                 }
                 if (request.sequence() == 0) {
