@@ -644,8 +644,9 @@ public final class DiskIdentity {
     }
 
     private ByteString complete(MemberReport.Builder report) {
-        // The leader may promote this member because of this report.
+        // The leader promotes this member only after it may stand for election.
         checkFirstCatchUp(false);
+        report.setNewcomer(disks.getNewcomer() && store.diskId() != null);
         LogPosition end = LogPosition.endOf(store);
         if (end != null && end.index() == report.getLastIndex()) {
             report.setLastTerm(end.term());

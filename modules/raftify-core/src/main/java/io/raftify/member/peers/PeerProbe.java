@@ -67,7 +67,10 @@ public final class PeerProbe {
         long index = applied.getAsLong();
         Result result = probe(
                 candidates,
-                report -> impediment(report) == null && !report.getReentering() && report.getAppliedIndex() >= index,
+                report -> impediment(report) == null
+                        && !report.getReentering()
+                        && !report.getNewcomer()
+                        && report.getAppliedIndex() >= index,
                 passed -> passed.size() == candidates.size() || !passed.stream().allMatch(this::isInQuery));
         Map<Boolean, List<String>> inQuery =
                 result.passed().stream().collect(Collectors.partitioningBy(this::isInQuery));

@@ -2,10 +2,14 @@ package io.raftify.member.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.file.FileMemberStore;
+import io.raftify.storage.memory.InMemoryMemberStore;
+import io.raftify.transport.MemberTransport;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -86,6 +90,45 @@ class NewcomerTests {
         restart();
         identity.answered("n1", FOLLOWER);
         assertThat(standsWith(0, 0)).isTrue();
+    }
+
+    @Test
+    void tellsTheLeaderUntilItMayStand() throws InvalidProtocolBufferException {
+        finishWrites();
+        assertThat(standsWith(3, 9)).isFalse();
+        assertThat(report().getNewcomer()).isTrue();
+        assertThat(standsWith(3, 10)).isTrue();
+        assertThat(report().getNewcomer()).isFalse();
+    }
+
+    /** A cluster in memory can begin again at index 1, and never reach the position that this member has heard of. */
+    @Test
+    void aMemberInMemoryDoesNotDelayItsPromotion() throws InvalidProtocolBufferException {
+        store.close();
+        store = new InMemoryMemberStore();
+        restart();
+        identity.answered("n1", LEADER);
+        finishWrites();
+        assertThat(standsWith(1, 5)).isTrue();
+        assertThat(report().getNewcomer()).isFalse();
+    }
+
+    private MemberReport report() throws InvalidProtocolBufferException {
+        Queue<ByteString> answers = new ArrayDeque<>();
+        MemberTransport.Responder responder = new MemberTransport.Responder() {
+            @Override
+            public void answer(ByteString payload) {
+                answers.add(payload);
+            }
+
+            @Override
+            public void refuse(String reason) {
+                throw new AssertionError(reason);
+            }
+        };
+        identity.asked("n1", ByteString.EMPTY, responder, query -> MemberReport.newBuilder());
+        finishWrites();
+        return MemberReport.parseFrom(answers.remove());
     }
 
     private boolean standsWith(long term, long index) {
