@@ -6,14 +6,20 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Calls one member's web server. */
-record Http(int port) {
+record Http(int port, BooleanSupplier stopping) {
 
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /** For a server that is not stopped during a call. */
+    Http(int port) {
+        this(port, () -> false);
+    }
 
     HttpResponse<String> send(String method, String path) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -32,8 +38,8 @@ record Http(int port) {
         }
         String message = method + " " + path + " returned " + response.statusCode() + ": " + response.body();
         // A Tomcat that begins to stop skips the headers, and then rejects the request for lack of a host.
-        boolean stopping = response.body().contains("<title>HTTP Status 400");
-        if (stopping || response.statusCode() == 503 || response.statusCode() == 504) {
+        boolean skipped = stopping.getAsBoolean() && response.body().contains("<title>HTTP Status 400");
+        if (skipped || response.statusCode() == 503 || response.statusCode() == 504) {
             throw new IOException(message);
         }
         throw new IllegalStateException(message);

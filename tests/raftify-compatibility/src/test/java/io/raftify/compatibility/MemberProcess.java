@@ -19,8 +19,11 @@ final class MemberProcess {
     private final Path work;
     private final int raftPort = FreePorts.one();
     private final int servicePort = FreePorts.one();
-    private final Http http = new Http(FreePorts.one());
+    private final Http http = new Http(FreePorts.one(), () -> this.stopping);
     private final JavaProcess process;
+
+    /** True from a graceful stop until the member is ready again, because a caller may read its answer late. */
+    private volatile boolean stopping;
 
     MemberProcess(String id, Path work) {
         this.id = id;
@@ -70,6 +73,7 @@ final class MemberProcess {
 
     void awaitReady() {
         call("GET", "/actuator/health/readiness");
+        stopping = false;
     }
 
     /** Retries while the member is starting or the cluster is unavailable. */
@@ -83,6 +87,7 @@ final class MemberProcess {
 
     void stop(boolean gracefully) {
         if (gracefully) {
+            stopping = true;
             process.terminate();
         } else {
             process.kill();

@@ -23,6 +23,7 @@ final class BoxOfficeClient {
             .connectTimeout(Duration.ofSeconds(2))
             .build();
     private final String base;
+    private volatile boolean stopping;
 
     BoxOfficeClient(int port) {
         this.base = "http://127.0.0.1:" + port;
@@ -30,6 +31,11 @@ final class BoxOfficeClient {
 
     String base() {
         return base;
+    }
+
+    /** True from a graceful stop until the member is in service again, because a caller may read its answer late. */
+    void setStopping(boolean stopping) {
+        this.stopping = stopping;
     }
 
     Answer sell(Seat seat, String orderId, String buyer) {
@@ -66,7 +72,7 @@ final class BoxOfficeClient {
                             : 0);
         }
         // A Tomcat that begins to stop skips the headers, and then rejects the request for lack of a host.
-        if (response.body().contains("<title>HTTP Status 400")) {
+        if (stopping && response.body().contains("<title>HTTP Status 400")) {
             return new Answer.NothingDone("the web server is stopping");
         }
         return switch (status) {

@@ -74,6 +74,9 @@ final class MemberProcess {
 
     void setInService(boolean inService) {
         this.inService = inService;
+        if (inService) {
+            client.setStopping(false);
+        }
     }
 
     /** Asks this member by the program {@code raftify}, as an operator does. */
@@ -130,6 +133,7 @@ final class MemberProcess {
 
     /** Asks it to stop, as Ctrl-C does, and insists after a while. */
     synchronized void stop() {
+        client.setStopping(true);
         process.terminate();
         try {
             if (!process.exitsWithin(Duration.ofSeconds(20))) {
