@@ -60,12 +60,12 @@ class NewcomerPromotionTests {
 
     private MemberStore delayed(MemberStore store) {
         return (MemberStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {MemberStore.class},
-                (proxy, method, arguments) ->
-                        staysNew && method.getName().equals("keep") && endsCatchUp(store, arguments)
-                                ? Boolean.FALSE
-                                : method.invoke(store, arguments));
+                getClass().getClassLoader(), new Class<?>[] {MemberStore.class}, (proxy, method, arguments) -> {
+                    if (staysNew && method.getName().equals("keep") && endsCatchUp(store, arguments)) {
+                        return false;
+                    }
+                    return method.invoke(store, arguments);
+                });
     }
 
     private static boolean endsCatchUp(MemberStore store, Object[] record) throws InvalidProtocolBufferException {
