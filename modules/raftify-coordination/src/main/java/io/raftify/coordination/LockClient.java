@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,8 @@ final class LockClient implements AutoCloseable {
 
     /** How long a cluster that has a quorum may take to answer after the caller's wait is over. */
     private static final Duration MAX_OVERRUN = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(10);
 
     /** Clients come and go, so one that dies in a queue must not block it for a long lease. */
     static final Duration MAX_CLIENT_WAITER_TTL = Duration.ofSeconds(30);
@@ -397,6 +400,10 @@ final class LockClient implements AutoCloseable {
     @Override
     public void close() {
         stopWaiting();
+        // A caller whose request is in flight withdraws its ticket itself, or leaves it for the release below.
+        for (long millis = 0; waiting.get() > 0 && millis < MAX_OVERRUN.toMillis(); millis += POLL.toMillis()) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
         try {
             boolean more = true;
             while (more) {

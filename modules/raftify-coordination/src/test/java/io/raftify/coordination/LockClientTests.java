@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.annotation.CommandContext;
 import io.raftify.coordination.LockTable.Change;
 import io.raftify.coordination.LockTable.Reply;
+import io.raftify.node.NoLeaderException;
+import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.events.Notices;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,44 @@ class LockClientTests {
         delayed.run();
 
         assertThat(table.size()).isZero();
+    }
+
+    @Test
+    void closeWithdrawsATicketWhoseAnswerIsStillOnItsWay() throws Exception {
+        CountDownLatch answered = new CountDownLatch(1);
+        AtomicBoolean disconnected = new AtomicBoolean();
+        LeadersTable table = new LeadersTable() {
+            @Override
+            public Reply apply(Change change, @Nullable CommandContext context) {
+                if (disconnected.get()) {
+                    throw new NoLeaderException("Injected.");
+                }
+                Reply reply = super.apply(change, null);
+                if (change.operation() == LockTable.Operation.ENQUEUE) {
+                    await().pollInSameThread().atMost(MINUTE).until(() -> answered.await(1, TimeUnit.SECONDS));
+                }
+                return reply;
+            }
+        };
+        LockClient client = new LockClient(table, new Claims(), new Origin(true, () -> true, table::read));
+        table.apply(Change.acquire("1@other", "lock", 1_000, false), null);
+        FutureTask<?> waiter = new FutureTask<>(() -> client.acquire("lock", MINUTE, MINUTE));
+        new Thread(waiter).start();
+        await().atMost(MINUTE).until(() -> table.size() == 2);
+
+        Thread shutdown = new Thread(() -> {
+            client.close();
+            disconnected.set(true);
+        });
+        shutdown.start();
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(MINUTE)
+                .until(() -> disconnected.get() || shutdown.getState() == Thread.State.TIMED_WAITING);
+        answered.countDown();
+
+        assertThatThrownBy(() -> waiter.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(NodeStoppedException.class);
+        await().atMost(MINUTE).untilTrue(disconnected);
+        assertThat(table.tickets()).extracting(LockTable.Ticket::owner).containsExactly("1@other");
     }
 
     @Test
