@@ -114,6 +114,7 @@ class LockClientTests {
         AtomicBoolean disconnected = new AtomicBoolean();
         LeadersTable table = new LeadersTable() {
             @Override
+            @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Other calls continue while the answer waits.
             public Reply apply(Change change, @Nullable CommandContext context) {
                 if (disconnected.get()) {
                     throw new NoLeaderException("Injected.");
