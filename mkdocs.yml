@@ -75,8 +75,6 @@ nav:
       - Events: events.md
       - Leader-only tasks: leader-only.md
       - Locks: locks.md
-      - ShedLock: shedlock.md
-      - Rate limits: rate-limits.md
   - Clients:
       - Client mode: clients.md
       - Remote clients: remote-clients.md

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares the pages on locks and their adapters with this module's configuration metadata. */
+/** Compares the page on locks and their adapters with this module's configuration metadata. */
 class DocumentedPropertiesTests {
 
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(raftify\\.[a-z0-9.-]+)` \\| `?([^`|]+?)`? \\|");
@@ -21,9 +21,7 @@ class DocumentedPropertiesTests {
 
     @Test
     void pageNamesExactlyTheExistingPropertiesWithTheirDefaults() throws IOException {
-        String page = Files.readString(Path.of("../../docs/locks.md"))
-                + Files.readString(Path.of("../../docs/shedlock.md"))
-                + Files.readString(Path.of("../../docs/rate-limits.md"));
+        String page = Files.readString(Path.of("../../docs/locks.md"));
         JsonNode metadata =
                 new JsonMapper().readTree(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
         Map<String, String> defaults = new HashMap<>();
