@@ -79,7 +79,6 @@ nav:
       - Client mode: clients.md
       - Remote clients: remote-clients.md
   - Change and deploy:
-      - Changing a bean: changing-a-bean.md
       - Changing commands: changing-commands.md
       - Changing state: changing-state.md
       - Upgrading raftify: upgrading.md
