@@ -22,6 +22,8 @@ import org.example.domain.Domain;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.stereotype.Repository;
 import org.springframework.stereotype.Service;
@@ -95,6 +97,28 @@ class ServicesAndRepositoriesTests {
 
             assertThat(transfers.balances()).containsExactly(100L, 0L);
             assertThat(context.getBean(Payments.class).findById(1)).isEmpty();
+        });
+    }
+
+    @Test
+    void commandsCheckAForeignKeyAndAUniqueIndex() {
+        ApplicationContextRunner runner = context(Accounts.class, Cards.class, Customers.class);
+        ReplicationTestSupport.checking(DeterminismCheck.STRICT, runner).run(context -> {
+            Accounts accounts = context.getBean(Accounts.class);
+            Customers customers = context.getBean(Customers.class);
+            accounts.saveAll(List.of(new Account(100), new Account(0)));
+            Card card = customers.saveCard(new Card(1, "4111"));
+
+            assertThatThrownBy(() -> customers.saveCard(new Card(3, "4222")))
+                    .isExactlyInstanceOf(DataIntegrityViolationException.class);
+            assertThatThrownBy(() -> customers.saveCard(new Card(2, "4111"))).isInstanceOf(DuplicateKeyException.class);
+            assertThatThrownBy(() -> customers.deleteAccount(1)).isInstanceOf(DataIntegrityViolationException.class);
+            assertThat(accounts.findById(1)).isPresent();
+
+            card.accountId = 2;
+            customers.saveCard(card);
+            customers.deleteAccount(1);
+            assertThat(accounts.findById(1)).isEmpty();
         });
     }
 
@@ -244,6 +268,62 @@ class ServicesAndRepositoriesTests {
             return Stream.of(1, 2)
                     .map(id -> accounts.findById(id).orElseThrow().cents)
                     .toList();
+        }
+    }
+
+    static class Card extends Entity {
+        long accountId;
+        String number = "";
+
+        Card() {}
+
+        Card(long accountId, String number) {
+            this.accountId = accountId;
+            this.number = number;
+        }
+    }
+
+    @Repository("cards")
+    static class Cards extends ReplicatedRepository<Card> {
+        @ReplicatedQuery
+        public List<Card> findByAccountId(long accountId) {
+            return all().filter(card -> card.accountId == accountId).toList();
+        }
+
+        @ReplicatedQuery
+        public Optional<Card> findByNumber(String number) {
+            return all().filter(card -> card.number.equals(number)).findFirst();
+        }
+    }
+
+    @Service
+    static class Customers {
+        private final Accounts accounts;
+        private final Cards cards;
+
+        Customers(Accounts accounts, Cards cards) {
+            this.accounts = accounts;
+            this.cards = cards;
+        }
+
+        @ReplicatedCommand("customers.save-card")
+        public Card saveCard(Card card) {
+            if (accounts.findById(card.accountId).isEmpty()) {
+                throw new DataIntegrityViolationException("There is no account " + card.accountId);
+            }
+            Optional<Card> sameNumber = cards.findByNumber(card.number);
+            if (sameNumber.isPresent() && sameNumber.get().id != card.id) {
+                throw new DuplicateKeyException("Another card has this number");
+            }
+            return cards.save(card);
+        }
+
+        @ReplicatedCommand("customers.delete-account")
+        public void deleteAccount(long id) {
+            if (!cards.findByAccountId(id).isEmpty()) {
+                throw new DataIntegrityViolationException("Account " + id + " still has cards");
+            }
+            accounts.deleteById(id);
         }
     }
 
