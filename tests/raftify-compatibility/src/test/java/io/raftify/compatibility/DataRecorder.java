@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -154,6 +155,21 @@ final class DataRecorder {
             return cluster.node("n1").status().lastIndex() == applied;
         });
         return files;
+    }
+
+    /** Archives the directories once no member has written for a second, so that the last seal and the replay records are in them. */
+    static Path saveAtRest(Path work, Path archive) {
+        AtomicReference<byte[]> previous = new AtomicReference<>();
+        await("the files are at rest")
+                .atMost(LocalCluster.TIMEOUT)
+                .during(Duration.ofSeconds(1))
+                .pollInSameThread()
+                .ignoreExceptions()
+                .until(() -> {
+                    byte[] current = Files.readAllBytes(Archives.write(archive, readMembers(work)));
+                    return Arrays.equals(current, previous.getAndSet(current));
+                });
+        return archive;
     }
 
     /** Leaves out locks and RocksDB's diagnostics, which describe the machine. */

@@ -10,39 +10,45 @@ import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.stream.IntStream;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
- * Records the data directories of clusters whose members disagree, as a crash would leave them. In each, n1 is the leader, and
- * {@code content.txt} holds the state from which callers were answered. A recording fails unless its files have what its name claims.
+ * Records the data directories of clusters whose members disagree, as a crash would leave them. In each, {@code content.txt} holds the
+ * state from which callers were answered. A recording fails unless its files have what its name claims.
+ *
+ * <p>Preview 5 also wrote unverified states to snapshots. In its recordings, the snapshot of n3 therefore has the wrong amount.
  */
 final class DisagreementRecorder {
 
-    /** n3 runs the new fee. Its snapshot is a copy of the leader's state, and its log has later commands. */
+    /** n3 runs the new fee. Its snapshot is a copy of the leader's state. */
     static final String STANDBY = "standby";
 
-    /** n3 runs the new fee. Its snapshot has a wrong amount, which it had not yet compared with the leader's. */
+    /** n3 runs the new fee. It computes a wrong amount for the last command, and has not yet compared that with the leader's. */
     static final String DOUBT = "doubt";
 
-    /** The snapshot of n3 has a wrong amount. n2 is down, so no majority has said who is right. */
+    /** n3 has computed a wrong amount. n2 is down, so no majority has said who is right. */
     static final String DISPUTE = "dispute";
 
     /** n2 has returned, and the majority has found that n3 is wrong. */
     static final String DIVERGED = "diverged";
 
-    /** The leader has disabled {@code till.issue}, and has repaired the others. */
+    /** The leader has disabled {@code till.issue}, and the others have its state. */
     static final String DISABLED = "disabled";
+
+    /** No member has a snapshot. Only the notes and seals in the log, and the replay records, show what callers were told. */
+    static final String LOGGED = "logged";
+
+    /** n2 is down and n3 runs the new fee, so n1 has held its answer until a seal. */
+    static final String HELD = "held";
+
+    /** n2 and n3 run the new fee, which decides. Each member's newest snapshot has the switch in its summary. */
+    static final String SWITCHED = "switched";
 
     private static final String[] ALL = LocalCluster.MEMBERS.toArray(String[]::new);
 
@@ -62,7 +68,10 @@ final class DisagreementRecorder {
                 STANDBY, DisagreementRecorder::standby,
                 DOUBT, DisagreementRecorder::doubt,
                 DISPUTE, DisagreementRecorder::disputeAndVerdict,
-                DISABLED, DisagreementRecorder::disabledCommand);
+                DISABLED, DisagreementRecorder::disabledCommand,
+                LOGGED, DisagreementRecorder::withoutSnapshots,
+                HELD, DisagreementRecorder::held,
+                SWITCHED, DisagreementRecorder::switched);
         for (Map.Entry<String, Scenario> scenario : new TreeMap<>(scenarios).entrySet()) {
             Path members = work.resolve(scenario.getKey());
             try (TillCluster cluster = new TillCluster(jar, members)) {
@@ -117,66 +126,51 @@ final class DisagreementRecorder {
         assertThat(cluster.charge("n3", "copied")).isEqualTo(OLD_FEE);
         patiently("n3 stands by").until(() -> third.deployment().standbys().contains("n3"));
         cluster.assertAnswer(cluster.content("n1"), "n3");
-        DataRecorder.snapshot(third);
         assertThat(cluster.charge("n3", "logged")).isEqualTo(OLD_FEE);
         cluster.assertAnswer(cluster.content("n1"), ALL);
+        DataRecorder.snapshot(third);
 
         assertThat(third.deployment().standbys()).containsExactly("n3");
-        Path saved = save(STANDBY);
-        assertThat(dump(saved, "n3")).contains(charge("copied", OLD_FEE)).doesNotContain(charge("logged", OLD_FEE));
-        assertThat(dump(saved, "n3")).as("the log after the snapshot").contains("\"logged\"");
+        assertThat(dump(save(STANDBY), "n3")).contains(charge("copied", OLD_FEE), charge("logged", OLD_FEE));
     }
 
-    /** The snapshot is requested while n3 is inside the command, so that it precedes the comparison of digests. */
+    /** The files are saved while n3 is inside the command, so that it has not compared its result. */
     private void doubt() throws IOException {
-        RaftNode third = deployOnThird();
-        // A snapshot needs an entry after the previous one, and this retry changes nothing.
-        cluster.charge("n3", "agreed");
-        List<CompletableFuture<Long>> snapshot = new ArrayList<>();
-        long command = chargeOnThird("unverified", () -> snapshot.add(third.snapshot()));
-        assertThat(snapshot.get(0).join()).isGreaterThanOrEqualTo(command);
-
-        Path saved = save(DOUBT);
-        assertThat(dump(saved, "n3")).contains(charge("unverified", NEW_FEE));
-        assertDoubts(saved, command, Doubt.OTHER_BUILD);
-    }
-
-    /** Calls the leader, runs the action while n3 is inside that command, and returns the command's index. */
-    private long chargeOnThird(String order, Runnable action) {
+        deployOnThird();
         Semaphore turnstile = (Semaphore) requireNonNull(ReflectionTestUtils.getField(cluster.till("n3"), "turnstile"));
         turnstile.acquireUninterruptibly();
         try {
-            cluster.call("n1", "chargeSilently", order);
+            cluster.call("n1", "chargeSilently", "unverified");
             patiently("n3 runs the command").until(turnstile::hasQueuedThreads);
-            action.run();
-            return cluster.node("n3").applyingIndex();
+
+            assertThat(dump(save(DOUBT), "n3")).contains(logged("unverified"));
         } finally {
             turnstile.release();
         }
     }
 
     private void disputeAndVerdict() throws IOException {
+        cluster.stop("n3");
+        cluster.start(List.of("--raftify.repair.from-leader=false"), OLD_FEE, "n3");
+        cluster.assertAnswer(cluster.content("n1"), "n3");
         RaftNode third = cluster.node("n3");
         cluster.stop("n2");
         ReflectionTestUtils.setField(cluster.till("n3"), "surcharge", 10L);
-        long command = chargeOnThird("disputed", () -> {});
+        cluster.call("n1", "chargeSilently", "disputed");
         patiently("the states differ").until(() -> third.warnings().containsKey("statesDiffer"));
-        third.snapshot().join();
-        DataRecorder.snapshot(cluster.node("n1"));
 
         Path saved = save(DISPUTE);
-        assertThat(dump(saved, "n3")).contains(charge("disputed", OLD_FEE + 10));
+        assertThat(dump(saved, "n3")).contains(logged("disputed"));
         assertThat(saved.resolve("n3/diverged/not-serving.txt")).doesNotExist();
-        assertDoubts(saved, command, Doubt.UNMATCHED);
 
         cluster.start(OLD_FEE, "n2");
         patiently("n3 stops serving")
                 .until(() -> cluster.node("n1").divergedPeers().contains("n3"));
         cluster.assertAnswer(cluster.content("n1"), "n2");
 
-        saved = save(DIVERGED);
-        assertThat(dump(saved, "n3")).contains(charge("disputed", OLD_FEE + 10));
-        assertThat(saved.resolve("n3/diverged/not-serving.txt")).content().contains("differs from that of");
+        assertThat(save(DIVERGED).resolve("n3/diverged/not-serving.txt"))
+                .content()
+                .contains("differs from that of");
     }
 
     private void disabledCommand() throws IOException {
@@ -186,6 +180,7 @@ final class DisagreementRecorder {
                     .until(() -> cluster.node(id).warnings().containsKey("commandsDisabled")
                             && cluster.call(id, "content").contains(number)
                             && Files.exists(work.resolve(id + "/diverged/disabled-commands")));
+            DataRecorder.snapshot(cluster.node(id));
         }
         cluster.charge("n1", "later");
         cluster.assertAnswer(cluster.content("n1"), ALL);
@@ -196,20 +191,52 @@ final class DisagreementRecorder {
                     .contains("till.issue");
             assertThat(dump(saved, id)).contains(number);
         }
-        assertThat(saved.resolve("n3/repair/1/cause.txt")).content().contains("the leader chose");
+    }
+
+    private void withoutSnapshots() throws IOException {
+        cluster.charge("n1", "logged");
+        cluster.assertAnswer(cluster.content("n1"), ALL);
+
+        Path saved = save(LOGGED);
+        for (String id : ALL) {
+            assertThat(dump(saved, id)).contains(logged("agreed"), logged("logged"));
+            assertThat(DataRecorder.text(saved, id + "/replay/\\d+\\.v1")).isNotEmpty();
+        }
+    }
+
+    private void held() throws IOException {
+        deployOnThird();
+        cluster.stop("n2");
+        assertThat(cluster.charge("n1", "held")).isEqualTo(OLD_FEE);
+        cluster.assertAnswer(cluster.content("n1"), "n3");
+
+        assertThat(dump(save(HELD), "n2")).doesNotContain("held");
+    }
+
+    private void switched() throws IOException {
+        RaftNode third = deployOnThird();
+        cluster.stop("n2");
+        cluster.start(NEW_FEE, "n2");
+        patiently("the new fee decides")
+                .untilAsserted(() -> assertThat(third.deployment().deciding())
+                        .isEqualTo(third.deployment().builds().get("n3")));
+        assertThat(cluster.charge("n3", "switched")).isEqualTo(NEW_FEE);
+        cluster.assertAnswer(cluster.content("n3"), ALL);
+        for (String id : ALL) {
+            DataRecorder.snapshot(cluster.node(id));
+        }
+
+        Path saved = save(SWITCHED);
+        for (String id : ALL) {
+            assertThat(dump(saved, id)).contains(charge("agreed", OLD_FEE), charge("switched", NEW_FEE));
+        }
     }
 
     /** Stores the directories in the baseline, and returns a copy of what was stored. */
     private Path save(String name) throws IOException {
         Path directory = Files.createDirectories(baseline.resolve(name));
-        assertThat(cluster.node("n1").status().role()).isEqualTo(Role.LEADER);
         Files.writeString(directory.resolve("content.txt"), cluster.content("n1") + "\n");
-        Path archive = directory.resolve("members.zip");
-        // Two equal readings show that no member was writing.
-        patiently("the files are at rest").ignoreExceptions().until(() -> {
-            byte[] first = Files.readAllBytes(Archives.write(archive, DataRecorder.readMembers(work)));
-            return Arrays.equals(first, Files.readAllBytes(Archives.write(archive, DataRecorder.readMembers(work))));
-        });
+        Path archive = DataRecorder.saveAtRest(work, directory.resolve("members.zip"));
         Path copy = work.resolveSibling(name + "-saved");
         Archives.extract(archive, copy);
         for (String id : ALL) {
@@ -226,34 +253,8 @@ final class DisagreementRecorder {
         return "\"key\":\"" + order + "\",\"value\":" + amount + "}";
     }
 
-    /** The positions of two numbers in the trailer of a snapshot, which begins with the index of the last command. */
-    private enum Doubt {
-        OTHER_BUILD(3),
-        UNMATCHED(4);
-
-        private static final int VERIFIED = 2;
-
-        private final int position;
-
-        Doubt(int position) {
-            this.position = position;
-        }
-    }
-
-    /** No public API shows a stored doubt, so this searches the snapshot of n3 for the trailer. */
-    private static void assertDoubts(Path members, long command, Doubt doubt) throws IOException {
-        List<byte[]> states =
-                List.copyOf(Archives.read(members, name -> name.matches("n3/snapshots/snapshot_\\d+/state"))
-                        .values());
-        assertThat(states).hasSize(1);
-        ByteBuffer state = ByteBuffer.wrap(states.get(0));
-        assertThat(IntStream.rangeClosed(0, state.limit() - 5 * Long.BYTES))
-                .as("the offsets of a trailer with a doubt about entry %s", command)
-                .filteredOn(start -> {
-                    long verified = state.getLong(start + Doubt.VERIFIED * Long.BYTES);
-                    long doubted = state.getLong(start + doubt.position * Long.BYTES);
-                    return state.getLong(start) == command && verified > 0 && verified < doubted && doubted == command;
-                })
-                .hasSize(1);
+    /** A command in the log after the snapshot. */
+    private static String logged(String order) {
+        return "\"arguments\":[\"" + order + "\"]";
     }
 }

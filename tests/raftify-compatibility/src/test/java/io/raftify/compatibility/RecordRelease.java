@@ -51,5 +51,9 @@ class RecordRelease {
             }
         }
         DisagreementRecorder.record(Path.of(arguments[2]), Path.of("disagreements"), baseline);
+        for (int level : Release.latest().tableLevels()) {
+            String name = OwnCommandsRecorder.directory(level);
+            OwnCommandsRecorder.record(level, Path.of(name), Files.createDirectories(baseline.resolve(name)));
+        }
     }
 }

@@ -12,10 +12,11 @@ record Release(String revision, int formatLevel) {
     static final Release PREVIEW_3 = new Release("6886a1ca", 2);
     static final Release PREVIEW_4 = new Release("85fef847", 3);
     static final Release PREVIEW_5 = new Release("303b952f", 4);
+    static final Release PREVIEW_6 = new Release("98686418", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5);
+        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6);
     }
 
     /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names a revision. */
@@ -41,6 +42,11 @@ record Release(String revision, int formatLevel) {
     /** Standbys and disabled commands came in the release of format level 4. */
     boolean hasStandbys() {
         return formatLevel >= 4;
+    }
+
+    /** Marks, seals and summaries came with preview 6, which needed no new format level for them. */
+    boolean hasSeals() {
+        return all().indexOf(this) >= all().indexOf(PREVIEW_6);
     }
 
     /** The format levels with tables that the release supports. */

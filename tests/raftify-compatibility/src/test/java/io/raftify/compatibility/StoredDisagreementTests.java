@@ -87,7 +87,7 @@ class StoredDisagreementTests {
     }
 
     @Test
-    void unverifiedAmountInASnapshotOfAnotherBuildIsReplaced() throws Exception {
+    void unverifiedAmountOfAnotherBuildIsReplaced() throws Exception {
         try (TillCluster cluster = open(DisagreementRecorder.DOUBT)) {
             cluster.start(NEW_FEE, "n3");
             cluster.start(OLD_FEE, "n1", "n2");
@@ -98,9 +98,9 @@ class StoredDisagreementTests {
         }
     }
 
-    /** Now n3 runs the deciding build, so only its snapshot says that the amount is not to be trusted. */
+    /** Now n3 runs the deciding build, so only its stored data says that the amount is not to be trusted. */
     @Test
-    void unverifiedAmountInASnapshotIsNotServedAfterARollback() throws Exception {
+    void unverifiedAmountIsNotServedAfterARollback() throws Exception {
         try (TillCluster cluster = open(DisagreementRecorder.DOUBT)) {
             cluster.start(OLD_FEE, "n3", "n1");
 
@@ -111,7 +111,7 @@ class StoredDisagreementTests {
     }
 
     @Test
-    void disputedAmountInASnapshotIsNeverServed() throws Exception {
+    void disputedAmountIsNeverServed() throws Exception {
         assertOnlyTheRightAmountIsServed(DisagreementRecorder.DISPUTE);
     }
 

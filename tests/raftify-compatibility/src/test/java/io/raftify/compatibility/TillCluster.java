@@ -11,6 +11,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.awaitility.core.ConditionFactory;
@@ -48,8 +50,15 @@ final class TillCluster implements AutoCloseable {
     }
 
     void start(long fee, String... ids) {
+        start(List.of(), fee, ids);
+    }
+
+    void start(List<String> options, long fee, String... ids) {
+        List<String> arguments = new ArrayList<>(options);
+        arguments.add("--till.fee=" + fee);
+        arguments.add("--raftify.determinism.check=warn");
         for (String id : ids) {
-            cluster.start(id, LocalCluster.MEMBERS, "--till.fee=" + fee, "--raftify.determinism.check=warn");
+            cluster.start(id, LocalCluster.MEMBERS, arguments.toArray(String[]::new));
         }
     }
 
