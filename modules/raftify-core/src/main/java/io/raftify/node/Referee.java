@@ -128,6 +128,9 @@ public interface Referee extends Standby, LeaderNotes {
         return true;
     }
 
+    /** The leader has sent its {@link #note} with a read index. Called before any read gets that index. */
+    default void leaderAnswered(byte[] note) {}
+
     default boolean maySnapshot() {
         return true;
     }

@@ -14,6 +14,7 @@ import io.raftify.member.wire.ReadAnswer;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
+import io.raftify.node.Referee;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ public final class Reads {
     private final FailStop failStop;
     private final Parking parking;
     private final AppliedIndex applied;
+    private final Referee referee;
     private final KnownLeader leaderKnown;
     private final LongSupplier engineApplied;
     private final Executor asking;
@@ -65,6 +67,7 @@ public final class Reads {
         this.failStop = context.failStop();
         this.parking = apply.parking();
         this.applied = apply.applied();
+        this.referee = apply.applier().referee();
         this.leaderKnown = context.leader();
         this.engineApplied = () -> apply.engineApplied(consensus);
         this.asking = asking;
@@ -110,7 +113,9 @@ public final class Reads {
             transport.call(leader, kind, ByteString.EMPTY, electionTimeout, (index, failure) -> {
                 try {
                     if (index != null) {
-                        answer.confirmed(ReadAnswer.parseFrom(index).getIndex());
+                        ReadAnswer read = ReadAnswer.parseFrom(index);
+                        referee.leaderAnswered(read.getNote().toByteArray());
+                        answer.confirmed(read.getIndex());
                     } else {
                         answer.failed(failure != null ? failure.message() : "no answer");
                     }
@@ -133,9 +138,11 @@ public final class Reads {
             responder.refuse("the member asked does not lead");
             return;
         }
+        // The note comes first. An answer that it no longer covers then has its note in the log, before the index.
+        ReadAnswer.Builder noted = ReadAnswer.newBuilder().setNote(ByteString.copyFrom(referee.note()));
         long leased = byLease ? consensus.leasedIndex() : -1;
         if (leased >= 0) {
-            responder.answer(ReadAnswer.newBuilder().setIndex(leased).build().toByteString());
+            responder.answer(noted.setIndex(leased).build().toByteString());
             return;
         }
         (byLease ? leaseRounds : rounds).join(new ReadRounds.Waiter() {
@@ -150,8 +157,7 @@ public final class Reads {
             public synchronized void index(long index, long askedAt) {
                 if (!answered) {
                     answered = true;
-                    responder.answer(
-                            ReadAnswer.newBuilder().setIndex(index).build().toByteString());
+                    responder.answer(noted.setIndex(index).build().toByteString());
                 }
             }
 

@@ -151,6 +151,9 @@ public final class Agreement {
     /** The last command that may give every member another state. */
     private long lastErratic;
 
+    /** The last command up to which a read index has shown that callers got other outcomes than this member has. */
+    private long lastOtherAnswer;
+
     /** The entry up to which an operator accepts this member's state, or 0. */
     private long trustedThrough;
 
@@ -274,6 +277,11 @@ public final class Agreement {
             canHold = runs.canHold();
         } else if (event instanceof Event.ReaderWaits) {
             readerWaits = true;
+        } else if (event instanceof Event.LeaderAnswered answered) {
+            if (hasOtherOutcomes(answered.note())) {
+                // The note is not in the log, and the result may only vary. So the member stays confirmed.
+                lastOtherAnswer = Math.max(lastOtherAnswer, answered.note().command());
+            }
         } else if (event instanceof Event.SnapshotDue) {
             snapshotDue = true;
         } else if (event instanceof Event.ComparisonDue) {
@@ -326,9 +334,29 @@ public final class Agreement {
         return mayExpose(lastCommand);
     }
 
-    /** Whether a linearizable query may read the current state. After an erratic command, a follower first compares it. */
+    /** Whether a linearizable query may read the current state. A follower first compares it after an erratic command, or after another result than the leader's. */
     public boolean mayServeReaders() {
-        return mayExposeState() && (leads() || lastErratic <= lastSeal.mark());
+        return mayExposeState() && lastOtherAnswer <= lastSeal.mark() && (leads() || lastErratic <= lastSeal.mark());
+    }
+
+    /** Whether this member has reached the command that the note names. */
+    public boolean hasRead(Note note) {
+        return note.command() <= index;
+    }
+
+    /** Whether {@link #mayServeReaders} would hold after {@link Event.LeaderAnswered} with that note. The shell may then omit the event. */
+    public boolean mayServeReadersAfter(Note answered) {
+        return mayServeReaders() && !hasOtherOutcomes(answered);
+    }
+
+    private boolean hasOtherOutcomes(Note answered) {
+        for (Iterator<Note> latest = unchecked.descendingIterator(); latest.hasNext(); ) {
+            Note own = latest.next();
+            if (own.command() <= answered.command()) {
+                return own.command() == answered.command() && own.outcomes() != answered.outcomes();
+            }
+        }
+        return false;
     }
 
     /** Whether the current state may be stored with its {@link #summary}. Whoever loads it needs the digest for the coming seal. */
@@ -855,6 +883,7 @@ public final class Agreement {
         lastDoubt = 0;
         lastContradiction = 0;
         lastErratic = 0;
+        lastOtherAnswer = 0;
         cancelledMark = 0;
         overdueMark = 0;
         earlySeal = null;

@@ -58,6 +58,9 @@ public sealed interface Event {
     /** A linearizable query has reached its read index, or an outcome is needed, but the gate is closed. */
     record ReaderWaits() implements Event {}
 
+    /** The leader has sent its {@link Agreement#note} with a read index, and this member has read the command that the note names. */
+    record LeaderAnswered(Entry.Note note) implements Event {}
+
     /** The member needs a snapshot, a checkpoint or a backup. */
     record SnapshotDue() implements Event {}
 

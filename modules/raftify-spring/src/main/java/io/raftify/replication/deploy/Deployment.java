@@ -126,6 +126,7 @@ public final class Deployment implements Referee, AutoCloseable {
                             ? "Retry, or ask the leader."
                             : shell.waitsFor().message();
         });
+        exposure.compareWith(shell.answers::areCompared);
         trustReplay(shell, 0);
         watching.wake();
     }
@@ -361,6 +362,11 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public boolean mayExpose(long command) {
         return exposure.mayExpose(command);
+    }
+
+    @Override
+    public void leaderAnswered(byte[] note) {
+        shell().answers.heard(note);
     }
 
     @Override

@@ -40,6 +40,8 @@ public final class Exposure {
     private volatile Supplier<@Nullable String> obstacle = () -> null;
     private volatile Supplier<String> cause = () -> "";
 
+    private volatile BooleanSupplier compared = () -> true;
+
     /** The queries up to this number have been let through, and the state stays as it is until they have started. */
     private volatile long admitted;
 
@@ -56,6 +58,11 @@ public final class Exposure {
         this.wake = wake;
         this.obstacle = obstacle;
         this.cause = cause;
+    }
+
+    /** See {@link LeaderAnswers#areCompared}. */
+    void compareWith(BooleanSupplier leaderAnswers) {
+        compared = leaderAnswers;
     }
 
     void set(Gate now) {
@@ -95,8 +102,7 @@ public final class Exposure {
      * @param current whether the query is linearizable
      */
     public boolean mayRead(boolean current) {
-        Gate now = gate;
-        return current ? now.current : now.stale;
+        return current ? compared.getAsBoolean() && gate.current : gate.stale;
     }
 
     /** How often the state has been replaced. */

@@ -51,6 +51,7 @@ final class Shell {
     final Referee.Member member;
     final Peers peers;
     final RunningHash hash = new RunningHash();
+    final LeaderAnswers answers = new LeaderAnswers(this);
     final LogReader reader;
     final OwnDigests digests;
     final StateCopier copier;

@@ -13,6 +13,7 @@ import io.raftify.replication.agreement.Summary;
 import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.agreement.simulation.Step.Kind;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -467,6 +468,22 @@ class AgreementScriptTests {
         cluster.perform(Kind.CHANGE_INPUT, 1, 7);
         cluster.call(Call.INPUT_VOID);
 
+        assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
+    }
+
+    @Test
+    void followerComparesTheNoteOfAReadIndexBeforeItAnswersAQuery() {
+        Script cluster = new Script(3, 0, X);
+        cluster.perform(Kind.CHANGE_INPUT, 1, 7);
+        cluster.commit(Call.INPUT_RESULT);
+        List.of(0, 1, 2).forEach(member -> cluster.perform(Kind.APPLY, member, 1));
+        Entry.Note answered = Objects.requireNonNull(cluster.member(0).rules().note());
+        assertThat(cluster.member(1).rules().mayServeReadersAfter(answered)).isFalse();
+        assertThat(cluster.member(2).rules().mayServeReadersAfter(answered)).isTrue();
+
+        List.of(1, 2).forEach(member -> cluster.member(member).step(new Event.LeaderAnswered(answered)));
+
+        assertThat(cluster.member(2).rules().mayServeReaders()).isTrue();
         assertThat(cluster.value(1)).isNotNull().isEqualTo(cluster.value(0));
     }
 
