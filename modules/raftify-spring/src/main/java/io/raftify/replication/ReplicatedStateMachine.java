@@ -295,7 +295,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 fate = deployment.command().eventsOf(outcome, published);
             }
             events.applied(command.index(), effects.events(), fate);
-            return outcome.toByteArray();
+            return (guarded == null ? outcome : guarded.forRetries(outcome)).toByteArray();
         } catch (UnsupportedEntryException unsupported) {
             // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
             gate.releaseStaleQueries();

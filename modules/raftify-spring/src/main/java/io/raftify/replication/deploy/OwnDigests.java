@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
@@ -33,6 +34,7 @@ final class OwnDigests {
     private final LocalState state;
     private final RunningHash hash;
     private final Supplier<Peers.Company> company;
+    private final BooleanSupplier hasSource;
     private final boolean mayStandBy;
 
     /** Limits the seals and copies that this member asks for to a twentieth of the time. Each costs its peers as much. Thread-safe. */
@@ -46,12 +48,22 @@ final class OwnDigests {
     /** Whether the state has commands of another build that no seal has confirmed. */
     private boolean ofOtherCommands;
 
+    /** Whether the last seal of another build has matched only because this member had no peer to copy from. */
+    private boolean keepsOtherDetails;
+
     private Digest lastMatched = Digest.NONE;
 
     /** The last entry at which the state was the one that counts. */
     private volatile long equalThrough;
 
-    OwnDigests(LocalState state, RunningHash hash, Supplier<Peers.Company> company, boolean mayStandBy) {
+    /** @param hasSource tells whether a peer has the state that counts, and needs nothing from this member to keep it */
+    OwnDigests(
+            LocalState state,
+            RunningHash hash,
+            Supplier<Peers.Company> company,
+            BooleanSupplier hasSource,
+            boolean mayStandBy) {
+        this.hasSource = hasSource;
         this.mayStandBy = mayStandBy;
         this.state = state;
         this.hash = hash;
@@ -76,7 +88,7 @@ final class OwnDigests {
 
     /** A command of another build is about to run. */
     void runsOtherCommand(long index, boolean confirmed) {
-        equalThrough = confirmed ? index - 1 : equalThrough;
+        equalThrough = confirmed && !keepsOtherDetails ? index - 1 : equalThrough;
         ofOtherCommands = true;
     }
 
@@ -92,9 +104,10 @@ final class OwnDigests {
         boolean outcomesCount = ofOtherCommands && !company.get().alone();
         Tolerance tolerance = tolerance();
         Set<String> uncompared = state.uncompared();
+        boolean canCopy = company.get().standbys() && hasSource.getAsBoolean();
         Supplier<List<FieldPart>> fields = budget.measure(() -> state.capture(confirmed));
         return () -> new StateDigest(
-                parts.addAllFields(budget.measure(fields)).build(), outcomesCount, tolerance, uncompared);
+                parts.addAllFields(budget.measure(fields)).build(), outcomesCount, tolerance, uncompared, canCopy);
     }
 
     private Tolerance tolerance() {
@@ -115,15 +128,21 @@ final class OwnDigests {
             return false;
         }
         StateDigest sealed = (StateDigest) seal.digest();
+        boolean oneBuild = own.digest.isOfOneBuildWith(sealed);
         // Before the first seal, the sums may differ because a snapshot of an earlier release had none.
-        if (lastMatched instanceof StateDigest && own.digest.isOfOneBuildWith(sealed)) {
+        if (lastMatched instanceof StateDigest && oneBuild) {
             varying.addAll(own.digest.otherOutcomes(sealed, false));
+        }
+        // Between builds the details stay different, so that the member still copies once it has a source.
+        keepsOtherDetails = !oneBuild && own.digest.hasOtherDetails(sealed);
+        if (!keepsOtherDetails) {
+            hash.correctDetails(own.digest.parts(), sealed.parts());
         }
         hash.correct(own.digest.parts(), sealed.parts());
         lastMatched = sealed;
         // A tolerance may have skipped a stored map.
         boolean exact = StateDigest.of(own.digest.parts()).differences(sealed).isEmpty();
-        equalThrough = exact ? Math.max(equalThrough, seal.mark()) : equalThrough;
+        equalThrough = exact && !keepsOtherDetails ? Math.max(equalThrough, seal.mark()) : equalThrough;
         return true;
     }
 
@@ -212,6 +231,7 @@ final class OwnDigests {
                 ? new Taken(summary.openMark(), summary.lastCommand(), captured, System.nanoTime() - FRESH_NANOS)
                 : null;
         lastMatched = summary.lastSeal().digest();
+        keepsOtherDetails = false;
         equalThrough = verified ? summary.index() : summary.lastSeal().mark();
     }
 

@@ -1,8 +1,10 @@
 package io.raftify.replication.deploy;
 
 import com.google.protobuf.ByteString;
+import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.Arrays;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -27,6 +29,17 @@ public final class ResultHash {
         int majorType = value.isEmpty() ? 0 : Byte.toUnsignedInt(value.byteAt(0)) >> 5;
         boolean composite = outcome.getCodec().equals("cbor") && (majorType == ARRAY || majorType == MAP);
         return mix(composite ? ofTree(value) : ofBytes(value), outcome.getResultChecksum());
+    }
+
+    /** Hashes what a caller can read of an exception besides its type and its text. It is 0 if there is nothing. */
+    public static long ofFields(BusinessException exception) {
+        long hash = 0;
+        for (Map.Entry<String, ByteString> field : exception.getFieldsMap().entrySet()) {
+            long value = ofTree(field.getValue());
+            hash += value == NULL ? 0 : mix(ofText(field.getKey()), value);
+        }
+        BusinessException cause = exception.getCause();
+        return exception.hasCause() ? mix(mix(hash, ofText(cause.getType())), ofFields(cause)) : hash;
     }
 
     private static long ofTree(ByteString value) {

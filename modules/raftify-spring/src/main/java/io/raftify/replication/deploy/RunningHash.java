@@ -13,11 +13,15 @@ import java.util.TreeSet;
 /**
  * The running hash of all outcomes, as one sum for each command. A note has the total, and a digest has the sums, so a seal shows which
  * commands differ. Thread-safe.
+ *
+ * <p>A second sum has the <em>details</em> that may differ within one build: the fields of exceptions, and the results that vary. It is
+ * in no note, and only shows whether a member of another build has the outcomes that callers got.
  */
 final class RunningHash {
 
     private static final class Sum {
         long value;
+        long details;
         int form;
     }
 
@@ -35,18 +39,23 @@ final class RunningHash {
      */
     synchronized void add(long index, CommandOutcome outcome, boolean withException, int events) {
         int command = outcome.getCommand().hashCode();
-        Sum sum = sums.computeIfAbsent(command, first -> new Sum());
+        Sum sum = sumOf(command);
         boolean varies = varying.contains(command);
         long hash;
+        long details;
         if (outcome.hasException()) {
             hash = ResultHash.mix(
                     1, withException ? outcome.getException().getType().hashCode() : 0);
+            details = ResultHash.ofFields(outcome.getException());
         } else {
-            hash = varies ? 0 : ResultHash.of(outcome);
+            long result = ResultHash.of(outcome);
+            hash = varies ? 0 : result;
+            details = varies ? result : 0;
             sum.form = Long.hashCode(outcome.getResultForm());
         }
         long added = ResultHash.mix(ResultHash.mix(index, hash), varies ? 0 : events);
         sum.value += added;
+        sum.details += details == 0 ? 0 : ResultHash.mix(index, details);
         total += added;
     }
 
@@ -59,6 +68,7 @@ final class RunningHash {
                 .map(sum -> CommandPart.newBuilder()
                         .setCommand(sum.getKey())
                         .setSum(sum.getValue().value)
+                        .setDetails(sum.getValue().details)
                         .setForm(sum.getValue().form)
                         .build())
                 .toList();
@@ -71,8 +81,18 @@ final class RunningHash {
         sums.values().removeIf(sum -> sum.value == 0);
     }
 
+    /** The same for the details. Call this first. */
+    synchronized void correctDetails(DigestParts own, DigestParts sealed) {
+        own.getCommandsList().forEach(part -> sumOf(part.getCommand()).details -= part.getDetails());
+        sealed.getCommandsList().forEach(part -> sumOf(part.getCommand()).details += part.getDetails());
+    }
+
+    private Sum sumOf(int command) {
+        return sums.computeIfAbsent(command, first -> new Sum());
+    }
+
     private void shift(int command, long amount) {
-        sums.computeIfAbsent(command, first -> new Sum()).value += amount;
+        sumOf(command).value += amount;
         total += amount;
     }
 
@@ -81,7 +101,8 @@ final class RunningHash {
         total = 0;
         for (CommandPart part : parts) {
             shift(part.getCommand(), part.getSum());
-            sums.computeIfAbsent(part.getCommand(), first -> new Sum()).form = part.getForm();
+            sumOf(part.getCommand()).form = part.getForm();
+            sumOf(part.getCommand()).details = part.getDetails();
         }
         exclude(excluded);
     }

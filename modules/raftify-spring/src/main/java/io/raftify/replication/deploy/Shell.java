@@ -120,7 +120,8 @@ final class Shell {
         this.peers = new Peers(member, mayStandBy);
         this.company = peers.company(state.build());
         this.reader = new LogReader(member, rules, hash);
-        this.digests = new OwnDigests(state, hash, this::company, mayStandBy);
+        this.digests =
+                new OwnDigests(state, hash, this::company, () -> peers.hasSource(ask(Agreement::deciding)), mayStandBy);
         this.copier = new StateCopier(this, exposure);
         step(new Event.Loaded(Summary.INITIAL, StateDigest.UNCHANGED, StateDigest.UNCHANGED, false));
     }

@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param ofOtherCommands whether the state has unconfirmed commands of another build. The outcomes have to match too if it has, or
  *     if the builds differ. Otherwise a result can vary while the state does not
  * @param uncompared the fields that a tolerance skips although their layouts are equal
+ * @param canCopy whether the member has a peer from which it could copy. Only then must the {@linkplain RunningHash details} of the
+ *     outcomes match too. They can hold a clock reading, so all members could otherwise stop after a crash and a harmless edit
  */
-record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared)
+record StateDigest(
+        DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared, boolean canCopy)
         implements Digest {
 
     /** Stands for both digests of a load that cannot have changed the state. */
@@ -38,6 +41,10 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         ALL_UNKNOWN,
         /** Everything. A member without peers has nobody to copy from, so its replay record alone judges another build. */
         ALL
+    }
+
+    StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared) {
+        this(parts, ofOtherCommands, tolerance, uncompared, false);
     }
 
     static StateDigest of(DigestParts parts) {
@@ -59,6 +66,9 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         }
         Set<String> skipped = new HashSet<>();
         if (!differences(other, skipped).isEmpty()) {
+            return false;
+        }
+        if ((canCopy || other.canCopy) && !isOfOneBuildWith(other) && hasOtherDetails(other)) {
             return false;
         }
         boolean lenient = toleranceWith(other) == Tolerance.ALL_UNKNOWN;
@@ -163,6 +173,17 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         return parts.getBuild() == other.parts.getBuild()
                 ? Tolerance.NONE
                 : Collections.max(List.of(tolerance, other.tolerance));
+    }
+
+    /** Whether both digests have the details of some command, and these differ. */
+    boolean hasOtherDetails(StateDigest other) {
+        Map<Integer, Long> theirs = new HashMap<>();
+        other.parts.getCommandsList().stream()
+                .filter(CommandPart::hasDetails)
+                .forEach(command -> theirs.put(command.getCommand(), command.getDetails()));
+        return parts.getCommandsList().stream()
+                .filter(CommandPart::hasDetails)
+                .anyMatch(mine -> theirs.getOrDefault(mine.getCommand(), mine.getDetails()) != mine.getDetails());
     }
 
     /** The commands whose outcomes differ. */

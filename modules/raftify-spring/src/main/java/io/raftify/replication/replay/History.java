@@ -83,6 +83,9 @@ public final class History {
     /** Whether the replay has changed an answer. The record then vouches for no later command. */
     private boolean changedAnswer;
 
+    /** What retries of the last replayed command get. */
+    private CommandOutcome replayed = CommandOutcome.getDefaultInstance();
+
     public History(
             Collection<ReplicatedBean> beans,
             ApplicationState state,
@@ -212,6 +215,7 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
+            replayed = isOverruled(replay) ? outcome : replay.forRetries(command, outcome);
             changedAnswer |= replay.changesAnswer(command, outcome)
                     && deployments.test(deployment -> deployment.command().needsSameAnswer(outcome));
             long recordedBy = changedAnswer ? 0 : replay.recordedBy(command.index());
@@ -240,6 +244,13 @@ public final class History {
             }
         }
         return false;
+    }
+
+    /** What the member keeps for retries of the command that was just {@link #applied}. See {@link ReplayCheck#forRetries}. */
+    public CommandOutcome forRetries(CommandOutcome outcome) {
+        CommandOutcome kept = replayed.getIndex() == outcome.getIndex() ? replayed : outcome;
+        replayed = CommandOutcome.getDefaultInstance();
+        return kept;
     }
 
     private void verify(ReplayCheck replay, CommittedCommand command, CommandOutcome outcome) {

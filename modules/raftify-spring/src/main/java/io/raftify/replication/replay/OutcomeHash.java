@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.deploy.ResultHash;
 import io.raftify.replication.wire.CommandOutcome;
+import java.util.List;
 
 /**
  * What one command produced, reduced to what a refactoring leaves unchanged.
@@ -18,6 +19,8 @@ record OutcomeHash(long index, int entry, int form, int value) {
 
     /** The form of a result is always odd. */
     private static final int EXACT = 2;
+
+    private static final int FIELDS = 4;
 
     private static final int CBOR_ARRAY = 4;
 
@@ -37,6 +40,16 @@ record OutcomeHash(long index, int entry, int form, int value) {
                 ? outcome.getException().getType().hashCode()
                 : Long.hashCode(ResultHash.of(outcome));
         return new OutcomeHash(command.index(), command.id().hashCode(), EXACT, value);
+    }
+
+    /** What the record keeps of an outcome: the two hashes above, and for an exception a third one of its fields. */
+    static List<OutcomeHash> all(CommittedCommand command, CommandOutcome outcome) {
+        OutcomeHash first = of(command, outcome);
+        if (!outcome.hasException()) {
+            return List.of(first, exact(command, outcome));
+        }
+        int fields = Long.hashCode(ResultHash.ofFields(outcome.getException()));
+        return List.of(first, exact(command, outcome), new OutcomeHash(first.index, first.entry, FIELDS, fields));
     }
 
     boolean threw() {

@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import com.google.protobuf.ByteString;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.state.CodeVersion;
@@ -34,6 +35,9 @@ public final class ReplayCheck {
 
     private static final Logger log = LoggerFactory.getLogger(ReplayCheck.class);
 
+    private static final String UNAVAILABLE =
+            "it is no longer available, because a member has replayed the call with edited code, which computes another outcome; do not repeat the call with a new key, but read its effect with a query";
+
     /** The last digest decides; earlier ones only narrow down the command. */
     private static final int MAX_DIGESTS = 1_024;
 
@@ -54,6 +58,9 @@ public final class ReplayCheck {
 
     /** The fields whose last digest differs, but so does their type. */
     private final Set<String> retyped = new TreeSet<>();
+
+    /** The commands of which a retry gets an error. */
+    private final Set<String> withheld = new HashSet<>();
 
     private final @Nullable RecordedState copy;
     private final CopyReader copies;
@@ -174,6 +181,36 @@ public final class ReplayCheck {
     boolean changesAnswer(CommittedCommand command, CommandOutcome outcome) {
         OutcomeHash exact = outcomes.peek();
         return exact != null && exact.index() == command.index() && !exact.equals(OutcomeHash.exact(command, outcome));
+    }
+
+    /**
+     * What a retry of the command that was just checked gets. If edited code has computed another outcome than the caller got, that is an
+     * error. The record cannot restore the first outcome, because it has only hashes.
+     */
+    CommandOutcome forRetries(CommittedCommand command, CommandOutcome outcome) {
+        boolean saysNothing = outcome.getCodec().equals(SKIPPED)
+                || (!outcome.hasException() && outcome.getValue().isEmpty());
+        if (!codeChanged || saysNothing || recordedBy(command.index()) == 0) {
+            return outcome;
+        }
+        List<OutcomeHash> now = OutcomeHash.all(command, outcome);
+        if (outcomes.stream().takeWhile(hash -> hash.index() == command.index()).allMatch(now::contains)) {
+            return outcome;
+        }
+        if (withheld.add(outcome.getCommand())) {
+            log.warn(
+                    "The command '{}' at entry {} has another outcome on replay, because its code has changed. A retry of such a call gets an OutcomeUnknownException instead of the new outcome. To avoid that, stop members gracefully before you deploy.",
+                    outcome.getCommand(),
+                    command.index());
+        }
+        return CommandOutcome.newBuilder()
+                .setIndex(outcome.getIndex())
+                .setCommand(outcome.getCommand())
+                .setVersion(outcome.getVersion())
+                .setCodec(outcome.getCodec())
+                .setValue(ByteString.EMPTY)
+                .setResultProblem(UNAVAILABLE)
+                .build();
     }
 
     /** Whether a digest has just shown that the whole state is the recorded one. */

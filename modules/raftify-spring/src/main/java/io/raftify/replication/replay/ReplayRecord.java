@@ -148,8 +148,7 @@ public final class ReplayRecord implements AutoCloseable {
     /** Buffers an outcome. */
     public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
         forgetUnfinished();
-        Segment.put(OutcomeHash.of(command, outcome), batch);
-        Segment.put(OutcomeHash.exact(command, outcome), batch);
+        OutcomeHash.all(command, outcome).forEach(hash -> Segment.put(hash, batch));
         lastIndex = command.index();
         if (batch.position() >= BATCH_BYTES) {
             flush();

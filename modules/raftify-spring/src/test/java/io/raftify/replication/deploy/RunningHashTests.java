@@ -63,6 +63,32 @@ class RunningHashTests {
         assertThat(follower.total()).isNotEqualTo(leader.total());
     }
 
+    @Test
+    void fieldsOfAnExceptionAndOfItsCauseCountOnlyAsDetails() {
+        assertThat(hashOf(declined(30))).isEqualTo(hashOf(declined(38)));
+        assertThat(detailsOf(declined(30))).isEqualTo(detailsOf(declined(30))).isNotEqualTo(detailsOf(declined(38)));
+        assertThat(detailsOf(declined(null))).isEqualTo(detailsOf(thrown("Declined", "too much")));
+        assertThat(detailsOf(causedBy(declined(30)))).isNotEqualTo(detailsOf(causedBy(declined(38))));
+    }
+
+    private static long detailsOf(CommandOutcome outcome) {
+        RunningHash hash = new RunningHash();
+        hash.add(1, outcome, true, 0);
+        return hash.parts().get(0).getDetails();
+    }
+
+    private static CommandOutcome declined(@Nullable Integer missing) {
+        CommandOutcome.Builder outcome = thrown("Declined", "").toBuilder();
+        outcome.getExceptionBuilder().putFields("missing", ByteString.copyFrom(CBOR.writeValueAsBytes(missing)));
+        return outcome.build();
+    }
+
+    private static CommandOutcome causedBy(CommandOutcome cause) {
+        CommandOutcome.Builder outcome = thrown("Failed", "").toBuilder();
+        outcome.getExceptionBuilder().setCause(cause.getException());
+        return outcome.build();
+    }
+
     private static DigestParts partsOf(RunningHash hash) {
         return DigestParts.newBuilder().addAllCommands(hash.parts()).build();
     }

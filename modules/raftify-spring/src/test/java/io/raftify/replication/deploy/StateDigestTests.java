@@ -71,6 +71,27 @@ class StateDigestTests {
                 .isFalse();
     }
 
+    @Test
+    void detailsCountBetweenBuildsOnlyForAMemberThatCanCopy() {
+        StateDigest answered = withDetails(X, 30, false);
+
+        assertThat(withDetails(Y, 38, true).matches(answered)).isFalse();
+        assertThat(withDetails(Y, 30, true).matches(answered)).isTrue();
+        assertThat(withDetails(Y, 38, false).matches(answered)).isTrue();
+        assertThat(withDetails(X, 38, true).matches(answered)).isTrue();
+    }
+
+    @Test
+    void sealWithoutDetailsMatchesAny() {
+        assertThat(withDetails(Y, 38, true).matches(withOutcome(digest(X), 88))).isTrue();
+    }
+
+    private static StateDigest withDetails(long build, long details, boolean canCopy) {
+        DigestParts.Builder parts = withOutcome(digest(build), 88).parts().toBuilder();
+        parts.getCommandsBuilder(0).setDetails(details);
+        return new StateDigest(parts.build(), false, Tolerance.NONE, Set.of(), canCopy);
+    }
+
     private static FieldPart.Builder total(long digest) {
         return FieldPart.newBuilder()
                 .setName("book.total")
