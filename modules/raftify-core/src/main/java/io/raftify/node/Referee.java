@@ -202,6 +202,14 @@ public interface Referee extends Standby, LeaderNotes {
         return true;
     }
 
+    /**
+     * Whether this member could take commands in place of a leader that has stalled, without changing any answer that depends on the
+     * entries that it has applied. The leader cannot decide that, because its own rules stand still with its apply thread.
+     */
+    default boolean mayTakeOver() {
+        return true;
+    }
+
     /** Why that member would only hand the leadership back, as a predicate of its name; null if it would not. */
     default @Nullable String objectionToLeader(String peer) {
         return null;

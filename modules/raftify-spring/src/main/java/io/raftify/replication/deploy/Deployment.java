@@ -547,6 +547,15 @@ public final class Deployment implements Referee, AutoCloseable {
         return run().departures.mayTransferTo(peer);
     }
 
+    /** After an erratic command, only a seal shows that this member has the state from which the leader has answered. */
+    @Override
+    public boolean mayTakeOver() {
+        Shell shell = shell();
+        return !shell.company().earlierRelease()
+                && !shell.isDoubted()
+                && shell.ask(rules -> rules.mayTransferTo(shell.member.self()) && rules.mayServeReaders());
+    }
+
     @Override
     public @Nullable String objectionToLeader(String peer) {
         return run().departures.objectionToLeader(peer);
