@@ -31,6 +31,7 @@ class WallsTest {
             "apply",
             "peers",
             "calls",
+            "progress",
             "membership",
             "recovery",
             "compaction",

@@ -1,10 +1,12 @@
 package io.raftify.engine;
 
+import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.SnapshotExecutor;
+import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Set;
@@ -22,6 +24,8 @@ final class EngineInternals {
     private static final VarHandle READ_LOCK = field(NodeImpl.class, "readLock", Lock.class);
     private static final VarHandle WRITE_LOCK = field(NodeImpl.class, "writeLock", Lock.class);
     private static final VarHandle SNAPSHOTS = field(NodeImpl.class, "snapshotExecutor", SnapshotExecutor.class);
+    private static final VarHandle APPLYING = field(NodeImpl.class, "fsmCaller", FSMCaller.class);
+    private static final VarHandle LAST_INDEX = field(LogManagerImpl.class, "lastLogIndex", long.class);
 
     private EngineInternals() {}
 
@@ -44,6 +48,16 @@ final class EngineInternals {
     /** The engine's view of the log, which includes the appends and truncations that are not on disk yet. */
     static LogManager log(NodeImpl node) {
         return (LogManager) LOG_MANAGER.get(node);
+    }
+
+    /** The last entry of {@link #log}, read without a lock. */
+    static long lastIndex(NodeImpl node) {
+        return (long) LAST_INDEX.getVolatile((LogManagerImpl) log(node));
+    }
+
+    /** The queue of the apply thread, whose indexes need no lock. */
+    static FSMCaller applying(NodeImpl node) {
+        return (FSMCaller) APPLYING.get(node);
     }
 
     /** {@link NodeImpl#getLastCommittedIndex} is the apply thread's copy of this, and stands still while that thread is busy. */

@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.Elections;
@@ -69,6 +70,7 @@ final class JRaftConsensus implements Consensus {
     private final LeaderPromise promise;
     private final SuccessionTimer successionTimer;
     private final EarlyHandOver earlyHandOver;
+    private final Resignation resignation;
     private final EngineStateMachine stateMachine;
     private final MemberServices services;
     private final SnapshotHooks hooks = new SnapshotHooks();
@@ -123,6 +125,7 @@ final class JRaftConsensus implements Consensus {
         this.successionTimer =
                 new SuccessionTimer(nodeId, succession, new OnlyVoter(node, promise), settings.electionTimeout());
         this.earlyHandOver = new EarlyHandOver(node, settings.electionTimeout());
+        this.resignation = new Resignation(parts, group.id(), lease);
         this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
         services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
@@ -245,13 +248,18 @@ final class JRaftConsensus implements Consensus {
     @Override
     public Role role() {
         return switch (node.getNodeState()) {
-            case STATE_LEADER -> earlyHandOver.isInProgress(storedTerm()) ? Role.TRANSFERRING : Role.LEADER;
-            case STATE_TRANSFERRING -> Role.TRANSFERRING;
+            case STATE_LEADER ->
+                unlessResigned(earlyHandOver.isInProgress(storedTerm()) ? Role.TRANSFERRING : Role.LEADER);
+            case STATE_TRANSFERRING -> unlessResigned(Role.TRANSFERRING);
             case STATE_CANDIDATE -> Role.CANDIDATE;
             case STATE_FOLLOWER -> Role.FOLLOWER;
             case STATE_ERROR -> Role.FAILED;
             case STATE_UNINITIALIZED, STATE_SHUTTING, STATE_SHUTDOWN, STATE_END -> Role.STOPPED;
         };
+    }
+
+    private Role unlessResigned(Role role) {
+        return resignation.covers(storedTerm()) ? Role.FOLLOWER : role;
     }
 
     @Override
@@ -282,6 +290,19 @@ final class JRaftConsensus implements Consensus {
             log.trace("The engine is not active", inactive);
         }
         return last;
+    }
+
+    @Override
+    public State peek() {
+        if (!node.getNodeState().isActive()) {
+            return last;
+        }
+        FSMCaller applying = EngineInternals.applying(node);
+        // In this order, so that no index is beyond one that it follows.
+        long applied = applying.getLastAppliedIndex();
+        long committed = applying.getLastCommittedIndex();
+        long lastIndex = EngineInternals.lastIndex(node);
+        return new State(parts.store().log().getFirstLogIndex(), lastIndex, committed, applied, last.members());
     }
 
     private void standIfPromoted(@Nullable Configuration members) {
@@ -352,6 +373,16 @@ final class JRaftConsensus implements Consensus {
         return asked.isOk() || (early && earlyHandOver.begin(successor, term))
                 ? null
                 : String.valueOf(asked.getErrorMsg());
+    }
+
+    @Override
+    public void resign(long term, String successor) {
+        resignation.resign(term, successor);
+    }
+
+    @Override
+    public boolean hasResigned(long term) {
+        return resignation.covers(term);
     }
 
     @Override

@@ -340,6 +340,12 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public Map<String, String> stalledMembers() {
+        RunningMember member = runs.running();
+        return member == null ? Map.of() : member.stalledMembers();
+    }
+
+    @Override
     public Set<String> divergedPeers() {
         RunningMember member = runs.running();
         return member == null ? Set.of() : member.divergedPeers();

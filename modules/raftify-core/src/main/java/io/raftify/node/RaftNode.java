@@ -373,6 +373,16 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
+     * The members that run but do not get on with work that the others could do, including this one, by node id. Each value says in
+     * sentences what that member waits for, and what to check. No I/O; callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default Map<String, String> stalledMembers() {
+        return Map.of();
+    }
+
+    /**
      * The other members whose state has diverged according to their last report, by node id. {@link PeerStatus#parked()} has the
      * reason. This member's own divergence is the {@linkplain #warnings() warning} {@code diverged}. No I/O; callable in every state.
      *

@@ -24,6 +24,7 @@ public final class UnreliableStore implements MemberStore {
     private final AtomicReference<@Nullable Stall> nextMeta = new AtomicReference<>();
     private final Queue<Stall> stalls = new ConcurrentLinkedQueue<>();
     private final LogStorage log;
+    private volatile @Nullable Stall hanging;
     private volatile boolean metaFails;
     private volatile long slowNanos;
     private volatile long slowMetaNanos;
@@ -60,10 +61,18 @@ public final class UnreliableStore implements MemberStore {
         return stall;
     }
 
+    /** Every write waits until the store is healed: entries, truncations, records and the periodic sync of the marker. */
+    public void hang() {
+        Stall stall = new Stall();
+        stalls.add(stall);
+        hanging = stall;
+    }
+
     /** Writes go on, also those that wait, as fast as they can. A store that failed stays failed. */
     public void heal() {
         slowNanos = 0;
         slowMetaNanos = 0;
+        hanging = null;
         next.set(null);
         nextMeta.set(null);
         stalls.forEach(Stall::letGo);
@@ -118,6 +127,9 @@ public final class UnreliableStore implements MemberStore {
     /** What is known of disks is kept in any case. */
     @Override
     public boolean keep(String name, byte[] content) {
+        if (!passes(hanging)) {
+            return false;
+        }
         if (!name.equals(DiskIdentity.RECORD)) {
             long end = System.nanoTime() + slowMetaNanos;
             while (slowMetaNanos > 0 && System.nanoTime() - end < 0) {
@@ -161,7 +173,9 @@ public final class UnreliableStore implements MemberStore {
 
     @Override
     public void checkInPlace() {
-        real.checkInPlace();
+        if (passes(hanging)) {
+            real.checkInPlace();
+        }
     }
 
     @Override
@@ -176,6 +190,11 @@ public final class UnreliableStore implements MemberStore {
                     if (method.getName().startsWith("append") && !mayAppend()) {
                         return method.getReturnType() == int.class ? (Object) 0 : (Object) false;
                     }
+                    boolean shortens = method.getName().startsWith("truncate")
+                            || method.getName().equals("reset");
+                    if (shortens && !passes(hanging)) {
+                        return false;
+                    }
                     try {
                         return method.invoke(real, arguments);
                     } catch (InvocationTargetException thrown) {
@@ -186,7 +205,7 @@ public final class UnreliableStore implements MemberStore {
 
     private boolean mayAppend() {
         slowDown();
-        return passes(next.getAndSet(null));
+        return passes(hanging) && passes(next.getAndSet(null));
     }
 
     private boolean passes(@Nullable Stall stall) {

@@ -8,37 +8,46 @@ import io.raftify.member.peers.PeerParts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * The parts that serve commands and reads.
  *
  * @param asking asks the engine for read indexes, which blocks while the engine stores a term
+ * @param timer repeats calls and ends them at their deadlines. Unlike the member's clock it never logs, which can block
+ * @param readDemand the questions for a read index that this member receives from its peers
  */
 public record CallParts(
         ExecutorService asking,
+        ScheduledExecutorService timer,
         LostMajority lostMajority,
         Pending pending,
         Reads reads,
         FormatUpgrade format,
         Calls commands,
-        Proposals proposals) {
+        Proposals proposals,
+        Intake intake,
+        Demand readDemand) {
 
     public static CallParts create(
             MemberContext context, Consensus consensus, ApplyParts apply, PeerParts peers, int formatLimit) {
         String self = context.self();
         ExecutorService asking = MemberThreads.lane(self + "-reads");
         LostMajority lostMajority = new LostMajority(self, context.settings().noMajorityTimeout());
-        Pending pending = new Pending(context.clock());
+        ScheduledExecutorService timer = MemberThreads.clock(self + "-calls");
+        Pending pending = new Pending(timer);
         Reads reads = new Reads(context, consensus, apply, asking, lostMajority, pending);
         FormatUpgrade format =
                 new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
-        Calls.Leader own = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
+        Intake own = new Intake(
+                new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format)), consensus);
         Calls commands = new Calls(
                 context, apply.applier()::seenIndex, peers.time()::proposalMillis, own, lostMajority, pending);
         ElectionProbe election =
                 new ElectionProbe(peers.watch(), context.settings().electionTimeout());
         Proposals proposals = new Proposals(commands, reads.rounds(), election, consensus, asking, pending);
-        return new CallParts(asking, lostMajority, pending, reads, format, commands, proposals);
+        return new CallParts(
+                asking, timer, lostMajority, pending, reads, format, commands, proposals, own, new Demand());
     }
 
     /** See {@link FormatUpgrade#upgrade}. */

@@ -4,7 +4,7 @@ import io.raftify.member.peers.PeerWatch;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Tells an election, whose voters answer, from a lost quorum. Used by the thread of the member's clock. */
+/** Tells an election, whose voters answer, from a lost quorum. Used by the timer of {@link Pending}. */
 final class ElectionProbe {
 
     /** One to miss the leader, up to one more for the random delay, and two for a split vote. */

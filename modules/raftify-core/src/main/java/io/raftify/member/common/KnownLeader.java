@@ -2,7 +2,7 @@ package io.raftify.member.common;
 
 import org.jspecify.annotations.Nullable;
 
-/** The leader as far as this member has applied the log. Thread-safe, and never blocks. */
+/** The leader as far as this member has applied the log, or as its peers say while it is stuck. Thread-safe, and never blocks. */
 public final class KnownLeader {
 
     private volatile @Nullable String nodeId;

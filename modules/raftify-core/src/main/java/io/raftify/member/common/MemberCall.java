@@ -39,5 +39,8 @@ public final class MemberCall {
     /** A step of a conversation with a standby. */
     public static final int STANDBY = 50;
 
+    /** Tells how far the caller has come with its work, and asks the same of the receiver. */
+    public static final int PULSE = 60;
+
     private MemberCall() {}
 }

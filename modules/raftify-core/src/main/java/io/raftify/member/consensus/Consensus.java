@@ -120,6 +120,11 @@ public interface Consensus {
     /** What the engine knew last, if it has stopped. */
     State state();
 
+    /** Like {@link #state}, but does not wait for an engine that is storing a term. The members may be out of date. */
+    default State peek() {
+        return state();
+    }
+
     /** Lets a member that has never heard of a leader ask for votes without waiting for a timeout, if it would get them. May block. */
     void stand();
 
@@ -158,6 +163,17 @@ public interface Consensus {
      * @return why it cannot be asked; null if it was
      */
     @Nullable String transferTo(String peer);
+
+    /**
+     * Gives up the leadership of that term for good, and asks a peer to stand for election at once. Unlike {@link #transferTo}, this
+     * works while the engine is stuck. The caller's {@link PeerRules} must stop the appends of that term.
+     */
+    default void resign(long term, String successor) {}
+
+    /** Whether that is the last term for which {@link #resign} was called. */
+    default boolean hasResigned(long term) {
+        return false;
+    }
 
     /** Whether the previous leader asked this member to stand for election in this term. */
     default boolean wasHandedOver(long term) {

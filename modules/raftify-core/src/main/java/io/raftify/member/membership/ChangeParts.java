@@ -6,6 +6,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.node.Referee;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** The parts that change the membership and transfer leadership. */
 public record ChangeParts(
@@ -17,13 +18,15 @@ public record ChangeParts(
             PeerParts peers,
             CallParts calls,
             Referee referee,
-            BooleanSupplier inLongQuery) {
+            BooleanSupplier inLongQuery,
+            Predicate<String> stalled) {
         LeadershipTransfer transfer = new LeadershipTransfer(
                 context.self(),
                 consensus,
                 peers.watch(),
                 peers.probe(),
                 referee,
+                stalled,
                 context.settings().electionTimeout());
         ChangeSteps steps = new ChangeSteps(
                 context, consensus, peers, transfer, referee, calls.commands()::appendNothing, calls.format()::level);

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private final PeerProbe probe;
     private final Duration patience;
     private final Referee referee;
+    private final Predicate<String> stalled;
     private final ExecutorService unasked;
     private final ReentrantLock oneAtATime = new ReentrantLock();
 
@@ -40,8 +42,10 @@ public final class LeadershipTransfer implements AutoCloseable {
             PeerWatch peers,
             PeerProbe probe,
             Referee referee,
+            Predicate<String> stalled,
             Duration electionTimeout) {
         this.referee = referee;
+        this.stalled = stalled;
         this.self = self;
         this.consensus = consensus;
         this.peers = peers;
@@ -102,7 +106,8 @@ public final class LeadershipTransfer implements AutoCloseable {
     /** Commands continue while this waits for a peer to catch up. */
     private List<String> successors(long deadline) throws InterruptedException {
         do {
-            List<String> candidates = ableToDecide(peers.successors());
+            List<String> candidates = ableToDecide(
+                    peers.successors().stream().filter(stalled.negate()).toList());
             if (candidates.isEmpty() || consensus.role() != Role.LEADER) {
                 break;
             }

@@ -270,7 +270,7 @@ public final class DiskIdentity {
         keep(disks.toBuilder().setClaimedBy(peer).setCluster(empty ? "" : cluster()));
     }
 
-    boolean isAnotherCluster(String theirs) {
+    public boolean isAnotherCluster(String theirs) {
         return !theirs.isEmpty() && !cluster().isEmpty() && !theirs.equals(cluster());
     }
 

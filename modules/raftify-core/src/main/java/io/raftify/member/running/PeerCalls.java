@@ -3,6 +3,7 @@ package io.raftify.member.running;
 import com.google.protobuf.ByteString;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
+import io.raftify.member.calls.Demand;
 import io.raftify.member.calls.Reads;
 import io.raftify.member.common.MemberCall;
 import io.raftify.member.compaction.LocalCompaction;
@@ -13,6 +14,7 @@ import io.raftify.member.membership.MembershipChanges;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.IncompatiblePeers;
 import io.raftify.member.peers.PeerParts;
+import io.raftify.member.progress.ProgressWatch;
 import io.raftify.member.recovery.FounderGuard;
 import io.raftify.member.recovery.NewCluster;
 import io.raftify.member.recovery.RecoveryParts;
@@ -36,6 +38,8 @@ final class PeerCalls implements MemberTransport.InboundHandler {
     private final FounderGuard founder;
     private final LocalCompaction compaction;
     private final StandbyHost standby;
+    private final Demand readDemand;
+    private final ProgressWatch progress;
     private final Consensus consensus;
     private final BiFunction<String, MemberQuery, MemberReport.Builder> reports;
 
@@ -52,6 +56,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             RecoveryParts recovery,
             LocalCompaction compaction,
             StandbyHost standby,
+            ProgressWatch progress,
             BiFunction<String, MemberQuery, MemberReport.Builder> reports) {
         this.incompatible = peers.incompatible();
         this.calls = calls.commands();
@@ -63,6 +68,8 @@ final class PeerCalls implements MemberTransport.InboundHandler {
         this.founder = recovery.founder();
         this.compaction = compaction;
         this.standby = standby;
+        this.readDemand = calls.readDemand();
+        this.progress = progress;
         this.consensus = consensus;
         this.reports = reports;
     }
@@ -81,6 +88,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
 
     @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
+        progress.arrived(peer);
         if (kind == MemberCall.REPORT) {
             incompatible.queried(peer, payload);
         }
@@ -92,7 +100,8 @@ final class PeerCalls implements MemberTransport.InboundHandler {
         switch (kind) {
             case MemberCall.PROPOSE -> calls.receive(payload, responder);
             case MemberCall.READ, MemberCall.READ_BY_LEASE ->
-                reads.receive(kind == MemberCall.READ_BY_LEASE, responder);
+                reads.receive(kind == MemberCall.READ_BY_LEASE, readDemand.counting(responder));
+            case MemberCall.PULSE -> progress.receive(peer, payload, responder);
             case MemberCall.REPAIR -> repairCalls.receive(peer, kind, payload, responder);
             case MemberCall.TRUST_ASK, MemberCall.TRUST_BEGIN, MemberCall.TRUST_PART, MemberCall.TRUST_END ->
                 trustCalls.receive(peer, kind, payload, responder);

@@ -34,6 +34,7 @@ import io.raftify.member.peers.ClusterTime;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
+import io.raftify.member.progress.ProgressWatch;
 import io.raftify.member.recovery.RecoveryParts;
 import io.raftify.member.standby.StandbyHost;
 import io.raftify.member.wire.MemberQuery;
@@ -104,6 +105,7 @@ public final class RunningMember implements Replica, PeerRules {
     private final PeerParts peers;
     private final KeyRetentionWatch keys;
     private final CallParts calls;
+    private final ProgressWatch progress;
     private final KeyCleanup keyCleanup;
     private final ChangeParts changes;
     private final RecoveryParts recovery;
@@ -149,8 +151,11 @@ public final class RunningMember implements Replica, PeerRules {
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
+        this.progress =
+                new ProgressWatch(context, consensus, apply, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
-        this.changes = ChangeParts.create(context, consensus, peers, calls, referee, applier::isInLongQuery);
+        this.changes = ChangeParts.create(
+                context, consensus, peers, calls, referee, applier::isInLongQuery, progress::isStalled);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
 
@@ -162,9 +167,9 @@ public final class RunningMember implements Replica, PeerRules {
                 apply,
                 peers,
                 listeners,
-                () -> caughtUp && !peers.backlog().isBehind() && !referee.holdsReadiness());
+                () -> caughtUp && !peers.backlog().isBehind() && !referee.holdsReadiness() && progress.serves());
         this.peerCalls = new PeerCalls(
-                consensus, peers, calls, changes, recovery, compaction.local(), standbyHost, this::report);
+                consensus, peers, calls, changes, recovery, compaction.local(), standbyHost, progress, this::report);
     }
 
     /** @throws NodeStartException with nothing left open but the store */
@@ -207,6 +212,7 @@ public final class RunningMember implements Replica, PeerRules {
         failStop.begin();
         peerCalls.started();
         clock.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        progress.start();
         catchUp();
     }
 
@@ -362,10 +368,27 @@ public final class RunningMember implements Replica, PeerRules {
             warnings.put("diverged", divergence);
         }
         warnings.compute("checkFailing", (name, none) -> apply.room().warning());
-        warnings.compute("peerStalled", (name, none) -> peers.replication().warning());
+        warnings.compute("stalled", (name, none) -> stalledMembers().get(self));
+        warnings.compute("peerStalled", (name, none) -> stalledPeers());
         warnings.compute("reserveOpen", (name, none) -> apply.room().reserve().warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
+    }
+
+    public Map<String, String> stalledMembers() {
+        return progress.stalledMembers();
+    }
+
+    /** A stalled peer says itself what it waits for. The leader also notices a peer that says nothing. */
+    private @Nullable String stalledPeers() {
+        Map<String, String> reported = stalledMembers();
+        reported.remove(self);
+        List<String> sentences = new ArrayList<>(reported.values());
+        String noticed = peers.replication().warning();
+        if (noticed != null) {
+            sentences.add(noticed);
+        }
+        return sentences.isEmpty() ? null : String.join(" ", sentences);
     }
 
     /** Why the state is known to be wrong; null if it is not. */
@@ -562,7 +585,7 @@ public final class RunningMember implements Replica, PeerRules {
         recovery.founder().leaderChanged(leaderId);
         calls.format().leaderChanged(leaderId);
         standbyHost.betweenEntries(() -> referee.leads(self.equals(leaderId) ? term : 0));
-        leader.set(leaderId);
+        progress.leaderChanged(term, leaderId);
         if (leaderId == null) {
             log.info("Member {}: no leader is known any more, term {}", self, term);
         } else if (leaderId.equals(self)) {
@@ -571,7 +594,6 @@ public final class RunningMember implements Replica, PeerRules {
         } else {
             log.info("Member {} follows leader {} in term {}", self, leaderId, term);
         }
-        listeners.leaderChanged(term, leaderId);
     }
 
     @Override
@@ -612,6 +634,7 @@ public final class RunningMember implements Replica, PeerRules {
         refusal = refusal != null ? refusal : members.refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : peers.identity().refusalOfIncoming(peer, request);
         refusal = refusal != null ? refusal : apply.parking().refusalOfIncoming(request);
+        refusal = refusal != null ? refusal : progress.refusalOfIncoming(request);
         return refusal != null ? refusal : apply.room().refusalOfIncoming(request);
     }
 
@@ -621,6 +644,7 @@ public final class RunningMember implements Replica, PeerRules {
         peers.retention().sending(peer, request);
         String refusal = refusalAfterRecovery(request);
         refusal = refusal != null ? refusal : peers.incompatible().refusal(peer);
+        refusal = refusal != null ? refusal : progress.refusalOfOutgoing(request);
         refusal = refusal != null ? refusal : peers.backlog().refusalOfOutgoing(request);
         refusal = refusal != null ? refusal : peers.identity().refusalOfOutgoing(peer, request);
         refusal = refusal != null ? refusal : apply.parking().refusalOfOutgoing(request);
@@ -642,11 +666,13 @@ public final class RunningMember implements Replica, PeerRules {
 
     public void close() {
         failStop.end();
+        progress.close();
         standbyHost.close();
         boolean stopped = consensus.stop();
         calls.pending().stop("it was closed");
         transport.close();
         calls.asking().shutdownNow();
+        calls.timer().shutdownNow();
         clock.shutdownNow();
         changes.close();
         disk.shutdownNow();

@@ -89,8 +89,9 @@ final class StatusView {
         return parking.lastingRefusal() == null || (parking.standsBy() && caughtUp.getAsBoolean());
     }
 
+    /** Does not wait for the disk, so that a health check gets an answer while the disk hangs. */
     NodeStatus status() {
-        Consensus.State log = consensus.state();
+        Consensus.State log = consensus.peek();
         // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
         Parking.Parked parked = parking.parked();
         // The engine counts a command some moments after its caller has the result.

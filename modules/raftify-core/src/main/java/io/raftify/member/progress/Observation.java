@@ -1,0 +1,48 @@
+package io.raftify.member.progress;
+
+import io.raftify.member.calls.Demand;
+import java.util.Set;
+
+/**
+ * What a member sees of itself at one moment.
+ *
+ * @param term the term on its disk
+ * @param leads whether it leads in that term, and has not stepped aside
+ * @param followedTerm the last term whose leader its apply thread has announced
+ * @param paused whether it refuses commands on purpose, as during a switch to another build
+ * @param arrived the peers from which any call has arrived since the previous observation
+ */
+record Observation(
+        long term,
+        boolean leads,
+        long followedTerm,
+        Set<String> voters,
+        Fitness fitness,
+        Indexes indexes,
+        Demand.Count commands,
+        Demand.Count reads,
+        boolean paused,
+        Set<String> arrived) {
+
+    /** What the member could do for the cluster, if it is not stalled. */
+    enum Fitness {
+        /** It rejoins, was removed or is short of disk space, and reports that elsewhere. */
+        NONE,
+        /** It votes, but has not caught up since its start, and so is not ready anyway. */
+        STARTING,
+        VOTES,
+        /** It could also continue the state as the leader. */
+        LEADS
+    }
+
+    /**
+     * Where the member is in the log.
+     *
+     * @param last the last entry that it has received or appended
+     * @param stored the last entry on its disk
+     * @param delivered the last entry that its apply thread has applied or passed over
+     * @param applied the last entry in its state
+     * @param installing whether it downloads or loads a snapshot
+     */
+    record Indexes(long last, long stored, long committed, long delivered, long applied, boolean installing) {}
+}

@@ -1,0 +1,76 @@
+package io.raftify.member.progress;
+
+import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.calls.CallParts;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.Replica;
+import io.raftify.member.peers.PeerParts;
+import io.raftify.member.progress.Observation.Fitness;
+import io.raftify.member.progress.Observation.Indexes;
+import io.raftify.node.Referee;
+import io.raftify.node.Role;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Observes the parts of a member. It waits for no disk, log output or lock that those can hold up.
+ *
+ * @param caughtUp whether the member has caught up with a leader since its start
+ */
+record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallParts calls, BooleanSupplier caughtUp) {
+
+    Observation observe(long followedTerm, Set<String> arrived) {
+        // The role comes between two readings of the term, so that it belongs to that term.
+        long term = consensus.storedTerm();
+        boolean leads = consensus.role() == Role.LEADER && consensus.storedTerm() == term;
+        // The fitness comes after the indexes, so that it covers all entries that they count as applied.
+        Indexes indexes = indexes();
+        return new Observation(
+                term,
+                leads,
+                followedTerm,
+                peers.members().now().voters(),
+                fitness(),
+                indexes,
+                calls.intake().demand().count(),
+                calls.readDemand().count(),
+                leads && referee().refusal(term) != null,
+                arrived);
+    }
+
+    Referee referee() {
+        return apply.applier().referee();
+    }
+
+    private Indexes indexes() {
+        Consensus.State engine = consensus.peek();
+        // In this order: the member stops before the engine counts an entry that it passes over.
+        long delivered = Math.max(engine.appliedIndex(), apply.applied().known());
+        long stoppedAt = apply.applier().stoppedAt();
+        long applied = stoppedAt == Replica.NOT_STOPPED
+                ? delivered
+                : Math.max(stoppedAt, apply.applied().known());
+        return new Indexes(
+                engine.lastIndex(),
+                apply.storedIndex(consensus),
+                consensus.latestCommitIndex(),
+                delivered,
+                applied,
+                consensus.isInstalling());
+    }
+
+    private Fitness fitness() {
+        if (peers.identity().reentering()
+                || peers.identity().isRemoved()
+                || apply.room().refusal() != null) {
+            return Fitness.NONE;
+        }
+        if (!caughtUp.getAsBoolean()) {
+            return Fitness.STARTING;
+        }
+        boolean leads = apply.parking().parked() == null
+                && apply.applier().divergence() == null
+                && referee().mayTakeOver();
+        return leads ? Fitness.LEADS : Fitness.VOTES;
+    }
+}

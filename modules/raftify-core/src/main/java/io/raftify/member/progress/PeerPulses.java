@@ -1,0 +1,94 @@
+package io.raftify.member.progress;
+
+import io.raftify.member.wire.Pulse;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The recent pulses of the other members. Not thread-safe. */
+final class PeerPulses {
+
+    private final long lifetime;
+    private final SortedMap<String, Pulse> pulses = new TreeMap<>();
+    private final Map<String, Long> heardAt = new HashMap<>();
+    private final Map<String, Long> answeredAt = new HashMap<>();
+    private long time;
+
+    /** @param lifetime for how many nanoseconds a pulse counts */
+    PeerPulses(long lifetime) {
+        this.lifetime = lifetime;
+    }
+
+    /** @param answer whether the pulse answers a call of this member */
+    void heard(String peer, Pulse pulse, boolean answer) {
+        pulses.put(peer, pulse);
+        heardAt.put(peer, time);
+        if (answer) {
+            answeredAt.put(peer, time);
+        }
+    }
+
+    void age(long elapsed) {
+        time += elapsed;
+        heardAt.values().removeIf(at -> time - at > lifetime);
+        answeredAt.values().removeIf(at -> time - at > lifetime);
+        pulses.keySet().retainAll(heardAt.keySet());
+    }
+
+    /** By node id. */
+    SortedMap<String, Pulse> all() {
+        return pulses;
+    }
+
+    /** The peers that answer this member's calls. */
+    Set<String> reached() {
+        return new TreeSet<>(answeredAt.keySet());
+    }
+
+    boolean any(Predicate<Pulse> test) {
+        return pulses.values().stream().anyMatch(test);
+    }
+
+    /** The peer that leads in the highest term; null if none leads. */
+    Map.@Nullable Entry<String, Pulse> leader() {
+        return pulses.entrySet().stream()
+                .filter(peer -> peer.getValue().getLeads())
+                .max(Comparator.comparingLong(peer -> peer.getValue().getTerm()))
+                .orElse(null);
+    }
+
+    /** Of the voters that could lead at once and pass the test, the one with the longest log; null if there is none. */
+    @Nullable String candidate(Set<String> voters, Predicate<String> test) {
+        return pulses.entrySet().stream()
+                .filter(peer -> voters.contains(peer.getKey()) && isFree(peer.getValue()) && test.test(peer.getKey()))
+                .max(Comparator.comparingLong(peer -> peer.getValue().getStoredIndex()))
+                .map(Map.Entry::getKey)
+                .orElse(null);
+    }
+
+    private static boolean isFree(Pulse pulse) {
+        return pulse.getMayLead() && !pulse.getSlowToStore() && !pulse.getSlowToApply();
+    }
+
+    /** Whether that peer could be elected and commit entries without this member. */
+    boolean hasMajority(String candidate, Set<String> voters) {
+        Pulse own = of(candidate);
+        long supporters = voters.stream()
+                .filter(voter -> voter.equals(candidate) || own.getReachesList().contains(voter))
+                .map(this::of)
+                .filter(pulse -> pulse.getVotes() && !pulse.getSlowToStore())
+                .count();
+        return supporters > voters.size() / 2;
+    }
+
+    /** An empty pulse if there is no recent one. */
+    Pulse of(String peer) {
+        return pulses.getOrDefault(peer, Pulse.getDefaultInstance());
+    }
+}

@@ -1,0 +1,333 @@
+package io.raftify.member.progress;
+
+import io.raftify.member.progress.Observation.Fitness;
+import io.raftify.member.progress.Observation.Indexes;
+import io.raftify.member.progress.Stall.Others;
+import io.raftify.member.wire.Pulse;
+import io.raftify.member.wire.Pulse.Obstacle;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member's rule on progress: <em>work is waiting, it has not moved, and the other members could do it.</em> A member for which that
+ * lasts is <em>stalled</em>. It is then not ready and declines to lead, and if it leads, it steps aside.
+ *
+ * <p>Every member has entries to store and to apply. A leader also has commands and reads to answer, and the calls that its followers
+ * try to deliver. The rule does not ask why any of that work stands still.
+ *
+ * <p>This class has no clock, lock, thread or I/O, and it is not thread-safe.
+ */
+final class ProgressRule {
+
+    /** The time between two observations. */
+    static final Duration PERIOD = Duration.ofMillis(200);
+
+    /** A longer gap between two observations is a pause of this process, which is no evidence of anything. */
+    private static final long LONGEST_STEP = 2 * PERIOD.toNanos();
+
+    /** The other durations are multiples of a <em>unit</em>: this, or the election timeout if that is longer. */
+    private static final Duration SHORTEST_UNIT = Duration.ofSeconds(1);
+
+    /** Leaves a unit and a half of the promised four for noticing the stall, and for the election. */
+    private static final double UNITS_TO_STEP_ASIDE = 2.5;
+
+    /** Longer than a leader takes to step aside, so that its stall makes no other member unready. */
+    private static final int UNITS_TO_STALL = 4;
+
+    /** If nobody has been elected for this long, no other member could be, whatever their pulses say. */
+    private static final int UNITS_TO_DECLINE = 5;
+
+    private final String self;
+    private final long unit;
+    private final PeerPulses peers;
+    private final Patience patience;
+
+    private final Stall storing = new Stall();
+    private final Stall applying = new Stall();
+    private Leading leading = new Leading(0);
+
+    private long lookedAt;
+    private long leaderless;
+
+    /** The commit index at the previous observation. */
+    private long committedBefore;
+
+    /** The term in which this member has stepped aside, until it follows a later one; 0 otherwise. */
+    private long asideIn;
+
+    private Obstacle asideFor = Obstacle.NONE;
+
+    /** @param now by the monotonic clock, in nanoseconds */
+    ProgressRule(String self, Duration electionTimeout, long now) {
+        this.self = self;
+        this.unit = Math.max(SHORTEST_UNIT.toNanos(), electionTimeout.toNanos());
+        this.peers = new PeerPulses(unit);
+        this.patience = new Patience((long) (UNITS_TO_STEP_ASIDE * unit));
+        this.lookedAt = now;
+    }
+
+    /** How long a pulse counts. Any thread may ask. */
+    Duration unit() {
+        return Duration.ofNanos(unit);
+    }
+
+    /** @param answer whether the pulse answers a call of this member */
+    void heard(String peer, Pulse pulse, boolean answer) {
+        peers.heard(peer, pulse, answer);
+        patience.heard(pulse);
+    }
+
+    /** To be called once in every {@link #PERIOD}. */
+    Assessment look(long now, Observation own) {
+        long elapsed = Math.min(now - lookedAt, LONGEST_STEP);
+        lookedAt = now;
+        peers.age(elapsed);
+        if (own.followedTerm() > asideIn) {
+            asideIn = 0;
+        }
+        boolean leads = own.leads() && own.term() > asideIn;
+        leaderless = leads || peers.leader() != null ? 0 : leaderless + elapsed;
+        lookAtLog(elapsed, own.indexes());
+
+        if (leading.term != (leads ? own.term() : 0)) {
+            leading = new Leading(leads ? own.term() : 0);
+        }
+        Step step = leads ? leading.look(elapsed, own) : Step.NONE;
+        if (step instanceof Step.Resign) {
+            leads = false;
+            asideIn = own.term();
+            asideFor = leading.obstacle();
+            patience.steppedAside(own.term());
+        }
+        Assessment assessment = assess(own, leads, step);
+        committedBefore = own.indexes().committed();
+        return assessment;
+    }
+
+    // The work of every member
+
+    private void lookAtLog(long elapsed, Indexes own) {
+        boolean storedElsewhere = peers.any(peer -> peer.getStoredIndex() > own.stored());
+        storing.look(
+                elapsed,
+                own.stored(),
+                own.last() > own.stored(),
+                others(storedElsewhere, peers.any(Pulse::getSlowToStore)));
+
+        // A member that receives no entries knows of the waiting work only from its peers.
+        boolean appliedElsewhere = peers.any(peer -> peer.getAppliedIndex() > own.delivered());
+        applying.look(
+                elapsed,
+                own.delivered() + own.applied(),
+                appliedElsewhere || own.committed() > own.delivered(),
+                others(appliedElsewhere, peers.any(Pulse::getSlowToApply)));
+    }
+
+    private static Others others(boolean done, boolean slow) {
+        if (done) {
+            return Others.COULD;
+        }
+        return slow ? Others.SLOW_TOO : Others.UNKNOWN;
+    }
+
+    /** Whether the leader has long received no call of this member. */
+    private boolean isUnheard(Observation own) {
+        Map.Entry<String, Pulse> leader = peers.leader();
+        return leader != null
+                && leader.getValue().getTerm() >= own.term()
+                && leader.getValue().getUnheardList().contains(self);
+    }
+
+    private boolean isStalled(Stall stall) {
+        return stall.blame() >= UNITS_TO_STALL * unit;
+    }
+
+    private Obstacle obstacle(Observation own) {
+        if (asideIn != 0) {
+            return asideFor;
+        }
+        if (!isServing(own)) {
+            return Obstacle.NONE;
+        }
+        if (isStalled(storing)) {
+            return Obstacle.DISK;
+        }
+        if (isStalled(applying)) {
+            return obstacleToApplying(own.indexes());
+        }
+        return isUnheard(own) ? Obstacle.LEADER : Obstacle.NONE;
+    }
+
+    /** Any other member is not ready for another reason, and says so itself. */
+    private static boolean isServing(Observation own) {
+        return own.fitness() == Fitness.VOTES || own.fitness() == Fitness.LEADS;
+    }
+
+    private Obstacle obstacleToApplying(Indexes own) {
+        if (own.installing()) {
+            return Obstacle.SNAPSHOT;
+        }
+        if (storing.isHeldUp()) {
+            return Obstacle.DISK;
+        }
+        return own.committed() > own.delivered() ? Obstacle.APPLYING : Obstacle.ENTRIES;
+    }
+
+    // The work of a leader
+
+    /** The stalls of this member in one term of its leadership. */
+    private final class Leading {
+
+        private final long term;
+        private final Stall entries = new Stall();
+        private final Stall commands = new Stall();
+        private final Stall reads = new Stall();
+
+        /** A follower sends pulses all the time. So if it answers while none of its calls arrives, it cannot deliver them. */
+        private final Map<String, Stall> deliveries = new TreeMap<>();
+
+        /** The same, whether or not another member could lead. */
+        private final Map<String, Stall> silences = new TreeMap<>();
+
+        private long undelivered;
+        private boolean prepared;
+
+        Leading(long term) {
+            this.term = term;
+        }
+
+        Step look(long elapsed, Observation own) {
+            Indexes log = own.indexes();
+            // A voter that has only come as far as a leader that is stuck in an entry may be about to get stuck in it
+            // too.
+            long proof = applying.isHeldUp() ? log.applied() + 1 : 0;
+            boolean replaceable = successor(own, proof) != null;
+            boolean shared = applying.isHeldUp()
+                    && peers.any(Pulse::getSlowToApply)
+                    && !peers.any(peer -> peer.getAppliedIndex() > log.delivered());
+            Others others = others(replaceable, shared);
+
+            entries.look(elapsed, log.delivered() + log.applied(), log.committed() > log.delivered(), others);
+            commands.look(elapsed, own.commands().served(), own.commands().waiting() && !own.paused(), others);
+            reads.look(elapsed, own.reads().served(), own.reads().waiting(), others);
+            lookAtDeliveries(elapsed, own, others);
+
+            long blame = Math.max(Math.max(entries.blame(), undelivered), Math.max(commands.blame(), reads.blame()));
+            patience.led(elapsed, blame);
+            if (blame >= patience.nanos() && replaceable) {
+                String successor = successor(own, Math.max(proof, log.applied()));
+                return successor != null ? new Step.Resign(successor) : new Step.Drain();
+            }
+            boolean wasPrepared = prepared;
+            prepared = blame >= patience.nanos() / 2;
+            return prepared && !wasPrepared ? new Step.Prepare() : Step.NONE;
+        }
+
+        /** A voter that has applied that entry, and could lead without this member; null if there is none. */
+        private @Nullable String successor(Observation own, long applied) {
+            return peers.candidate(
+                    own.voters(),
+                    voter -> peers.of(voter).getAppliedIndex() >= applied && peers.hasMajority(voter, own.voters()));
+        }
+
+        /** One follower cannot tell which side is at fault, so only the time counts for which a majority has delivered nothing. */
+        private void lookAtDeliveries(long elapsed, Observation own, Others others) {
+            deliveries.keySet().retainAll(peers.all().keySet());
+            silences.keySet().retainAll(peers.all().keySet());
+            for (String peer : peers.all().keySet()) {
+                // The transport stops reading from a peer that has too many unanswered calls.
+                boolean waiting = !own.arrived().contains(peer) && !commands.isHeldUp();
+                deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, others);
+                silences.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, Others.COULD);
+            }
+            List<Long> blames = deliveries.entrySet().stream()
+                    .filter(delivery -> own.voters().contains(delivery.getKey()))
+                    .map(delivery -> delivery.getValue().blame())
+                    .sorted()
+                    .toList();
+            int majority = own.voters().size() / 2 + 1;
+            undelivered = blames.size() < majority ? 0 : blames.get(blames.size() - majority);
+        }
+
+        List<String> unheard() {
+            return silences.entrySet().stream()
+                    .filter(silence -> isStalled(silence.getValue()))
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+
+        /** The likeliest cause of the stall, for operators. */
+        Obstacle obstacle() {
+            if (undelivered >= patience.nanos()) {
+                return Obstacle.CALLERS;
+            }
+            if (storing.isHeldUp()) {
+                return Obstacle.DISK;
+            }
+            return entries.isHeldUp() ? Obstacle.APPLYING : Obstacle.ANSWERING;
+        }
+    }
+
+    // Conclusions
+
+    private Assessment assess(Observation own, boolean leads, Step step) {
+        Indexes log = own.indexes();
+        Obstacle obstacle = obstacle(own);
+        Pulse.Builder pulse = Pulse.newBuilder()
+                .setTerm(own.term())
+                .setLeads(leads)
+                .setStoredIndex(log.stored())
+                .setAppliedIndex(log.applied())
+                .setSlowToStore(storing.isHeldUp())
+                .setSlowToApply(log.delivered() < committedBefore)
+                .setVotes(own.fitness() != Fitness.NONE && obstacle != Obstacle.DISK && obstacle != Obstacle.CALLERS)
+                .setMayLead(own.fitness() == Fitness.LEADS && obstacle == Obstacle.NONE)
+                .addAllReaches(peers.reached())
+                .addAllUnheard(leads ? leading.unheard() : List.of())
+                .setObstacle(obstacle);
+        patience.describe(pulse);
+
+        boolean late = isServing(own) && (pulse.getSlowToApply() || pulse.getSlowToStore());
+        // The followers commit without the leader's disk, until too many entries wait for it.
+        boolean serves = obstacle == Obstacle.NONE || (leads && obstacle == Obstacle.DISK && !isStalled(applying));
+        return new Assessment(
+                pulse.build(),
+                serves,
+                obstacle != Obstacle.NONE && couldAnotherBeElected(own),
+                obstacle != Obstacle.NONE && peers.candidate(own.voters(), voter -> true) != null,
+                step,
+                leaderByPulses(),
+                late,
+                stalled(obstacle));
+    }
+
+    /**
+     * A voter with a log as long as this member's can be elected with this member's vote. A peer that says that it leads does not count,
+     * because this member only stands when it gets no heartbeats from that peer.
+     */
+    private boolean couldAnotherBeElected(Observation own) {
+        String candidate = peers.candidate(own.voters(), voter -> {
+            Pulse pulse = peers.of(voter);
+            return !pulse.getLeads()
+                    && (pulse.getStoredIndex() >= own.indexes().last() || peers.hasMajority(voter, own.voters()));
+        });
+        return candidate != null && leaderless < UNITS_TO_DECLINE * unit;
+    }
+
+    private Assessment.@Nullable Leader leaderByPulses() {
+        Map.Entry<String, Pulse> leader = peers.leader();
+        return leader == null ? null : new Assessment.Leader(leader.getValue().getTerm(), leader.getKey());
+    }
+
+    private SortedMap<String, Obstacle> stalled(Obstacle own) {
+        SortedMap<String, Obstacle> stalled = new TreeMap<>();
+        peers.all().forEach((peer, pulse) -> stalled.put(peer, pulse.getObstacle()));
+        stalled.put(self, own);
+        stalled.values().removeIf(obstacle -> obstacle == Obstacle.NONE);
+        return stalled;
+    }
+}
