@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports commands that run too long, or wait too long for queries to end, with the stack trace of their thread. Such a command
- * delays every later one, on all members. It is never interrupted: it would then fail on one member and succeed on another. The
- * remedy is a build of the application in which it ends.
+ * delays every later one on its member. It is never interrupted: it would then fail on one member and succeed on another. If it
+ * hangs on all members, the remedy is a build of the application in which it ends.
  *
  * <p>Written by the thread that applies commands, read by any.
  */
@@ -137,9 +137,10 @@ public final class CommandWatch implements AutoCloseable {
         // It may have ended while its thread was asked; then this is the trace of another.
         if (running == now) {
             log.warn(
-                    "The {} has been running for {} s in entry {}. No later command is applied until it ends, on any"
-                            + " member. If it never does, deploy a version in which it does; it cannot be skipped. It is"
-                            + " here:{}",
+                    "The {} has been running for {} s in entry {}. This member applies no later command until it"
+                            + " ends, and it cannot be skipped. If the other members have applied it, look for a cause on this"
+                            + " machine, such as a hanging disk or blocked log output. If it hangs on all members, deploy a"
+                            + " version in which it ends. It is here:{}",
                     now.method,
                     duration.toSeconds(),
                     now.index,

@@ -31,6 +31,7 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
     private final Consumer<ObservedCall> ending = this::ended;
     private final AtomicLong nextMessage = new AtomicLong(System.nanoTime());
     private final AtomicLong suppressed = new AtomicLong();
+    private final BoundedLog output = new BoundedLog("raftify-slow-calls");
     private volatile Leader leader;
 
     private record Leader(@Nullable String id, long since) {}
@@ -89,8 +90,8 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
         String causes = causes(call.start() + call.nanosUntilPrepared(), call.start() + call.nanosUntilAnswered());
         boolean longQuery =
                 causes.contains(CommandWatch.WAITING) || (!call.isCommand() && nanos > 2 * call.nanosUntilAnswered());
-        log.warn(
-                "Slow {} '{}' took {} (outcome {}, leader {}): {}.{}{}{}",
+        String line = String.format(
+                "Slow %s '%s' took %s (outcome %s, leader %s): %s.%s%s%s",
                 call.isCommand() ? "command" : "query",
                 call.name(),
                 millis(call.nanos()),
@@ -100,6 +101,10 @@ public final class SlowCallLog implements CallObserver, TimingListener, RaftNode
                 causes,
                 longQuery ? " " + CommandWatch.ADVICE : "",
                 others == 0 ? "" : " Slow calls not logged since the last message: " + others + ".");
+        // Blocked log output may be the very reason why the call was slow.
+        if (!output.write(() -> log.warn("{}", line))) {
+            suppressed.addAndGet(others + 1);
+        }
     }
 
     private static String phases(ObservedCall call) {
