@@ -85,6 +85,15 @@ groups:
           summary: "{{ $labels.instance }} is not ready, although the cluster has a leader."
           runbook_url: docs/troubleshooting.md#a-member-is-not-ready
 
+      - alert: RaftifyMemberStalled
+        expr: max by (namespace, job, peer) (raftify_peer_stalled) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} of {{ $labels.job }} runs, but makes no progress. The warning peerStalled of the other members says what it waits for."
+          runbook_url: docs/troubleshooting.md#a-member-is-stalled
+
       - alert: RaftifyMemberParked
         expr: raftify_parked == 1
         for: 1m

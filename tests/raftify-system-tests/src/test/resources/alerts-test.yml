@@ -151,6 +151,23 @@ tests:
           - labels: '{alertname="RaftifyMemberNotReady",job="shop"}'
             value: 1
 
+  - name: RaftifyMemberStalled
+    interval: 1m
+    input_series:
+      - series: 'raftify_peer_stalled{job="shop",instance="a",peer="n3"}'
+        values: 0x29 1x30
+      - series: 'raftify_peer_stalled{job="shop",instance="b",peer="n3"}'
+        values: 0x29 1x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job, peer) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyMemberStalled",job="shop",peer="n3"}'
+            value: 1
+
   - name: RaftifyMemberParked
     interval: 1m
     input_series:

@@ -75,6 +75,13 @@ public final class PeerMetrics {
                         .description("Committed entries that the peer had not applied at its last report")
                         .tag("peer", id)
                         .register(registry),
+                Gauge.builder(
+                                "raftify.peer.stalled",
+                                node,
+                                of(id, peer -> node.stalledMembers().containsKey(id) ? 1 : 0))
+                        .description("1 while the peer runs, but does not get on with work that the others could do")
+                        .tag("peer", id)
+                        .register(registry),
                 TimeGauge.builder(
                                 "raftify.peer.last.contact",
                                 node,

@@ -5,7 +5,9 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.RepairEvent;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -74,8 +76,7 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
                         "reason",
                         readiness.ready() || status.failure() != null || refused != null
                                 ? readiness.reason()
-                                : warnings.getOrDefault(
-                                        "restored", warnings.getOrDefault(Quorum.NOT_A_MEMBER, readiness.reason())));
+                                : moreExactReason(warnings).orElse(readiness.reason()));
         String full = status.storage().full();
         if (full != null) {
             // Reads go on, and another member may lead: no reason to take this one out of service.
@@ -98,5 +99,13 @@ public final class RaftHealthIndicator extends AbstractHealthIndicator implement
         if (command != null) {
             builder.withDetail("applying", command);
         }
+    }
+
+    /** These warnings name causes that the status does not show. */
+    private static Optional<String> moreExactReason(Map<String, String> warnings) {
+        return Stream.of("restored", Quorum.NOT_A_MEMBER, "stalled")
+                .filter(warnings::containsKey)
+                .findFirst()
+                .map(warnings::get);
     }
 }

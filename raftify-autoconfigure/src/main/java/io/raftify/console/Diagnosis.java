@@ -52,6 +52,7 @@ final class Diagnosis {
     private final List<Sample> recent;
     private final Maintenance.Plan plan;
     private final List<Finding> findings = new ArrayList<>();
+    private Set<String> stalled = Set.of();
 
     Diagnosis(NodeStatus status, List<Sample> samples, Maintenance.Plan plan) {
         this.plan = plan;
@@ -63,6 +64,18 @@ final class Diagnosis {
     /** The most severe first. */
     List<Finding> findings() {
         return findings.stream().sorted(Comparator.comparing(Finding::severity)).toList();
+    }
+
+    /** Shows {@link RaftNode#stalledMembers()}. Call this first, because the other checks then leave out the symptoms of a stall. */
+    void checkStalls(Map<String, String> members) {
+        stalled = members.keySet();
+        members.forEach((id, cause) -> add(
+                id.equals(self) ? Severity.CRITICAL : Severity.WARNING,
+                id,
+                id + " is stalled",
+                cause,
+                "It continues by itself when the cause ends. Restart no other member meanwhile.",
+                "A member is stalled"));
     }
 
     /**
@@ -111,6 +124,7 @@ final class Diagnosis {
             parked(Severity.CRITICAL, self, status.parked());
         } else if (status.leaderId() != null
                 && !status.caughtUp()
+                && !stalled.contains(self)
                 && status.storage().full() == null) {
             add(
                     warningUnless(plan.restarting().contains(self)),
@@ -158,10 +172,19 @@ final class Diagnosis {
                 add(severity, null, "A deployment is unfinished", warning, "", "A deployment does not finish");
             } else if (!urgent.contains(name)) {
                 add(Severity.NOTE, self, "Advice from " + self, warning, "", "A member shows a warning");
-            } else if (!name.equals(DIVERGED)) { // checkMember reports that.
+            } else if (!hasOwnFinding(name)) {
                 add(Severity.WARNING, self, self + " needs an operator", warning, "", "A member shows a warning");
             }
         });
+    }
+
+    private boolean hasOwnFinding(String warning) {
+        return switch (warning) {
+            case DIVERGED -> true;
+            case "stalled" -> stalled.contains(self);
+            case "peerStalled" -> stalled.stream().anyMatch(id -> !id.equals(self));
+            default -> false;
+        };
     }
 
     void checkCluster(Map<String, Impairment> impaired, Set<String> diverged) {
@@ -269,6 +292,9 @@ final class Diagnosis {
     private void checkPeer(PeerStatus peer, boolean impaired, boolean diverged) {
         String id = peer.nodeId();
         Long applied = peer.appliedIndex();
+        if (stalled.contains(id)) {
+            return;
+        }
         if (peer.role() == Role.FAILED) {
             add(
                     Severity.WARNING,

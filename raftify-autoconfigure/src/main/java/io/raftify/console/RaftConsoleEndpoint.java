@@ -155,6 +155,7 @@ public final class RaftConsoleEndpoint {
         String refusal = stateMachine == null ? null : stateMachine.refusal();
         Diagnosis diagnosis = new Diagnosis(status, samples, history.plan());
         Map<String, String> warnings = node.warnings();
+        diagnosis.checkStalls(node.stalledMembers());
         diagnosis.checkMember(node.redactedFailure(), warnings, refusal);
         diagnosis.checkWarnings(warnings, node.operatorWarnings().keySet());
         boolean member = !warnings.containsKey(Quorum.NOT_A_MEMBER);

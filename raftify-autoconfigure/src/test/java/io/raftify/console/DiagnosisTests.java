@@ -45,6 +45,23 @@ class DiagnosisTests {
     }
 
     @Test
+    void stalledPeerIsNamedOnceWithWhatItWaitsFor() throws IOException {
+        String cause = "Member n3 is stalled: it waits for its disk to store the log. Check its volume.";
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, HEALTHY, FROZEN), List.of(), NO_PLAN);
+
+        diagnosis.checkStalls(Map.of("n3", cause));
+        diagnosis.checkWarnings(Map.of("peerStalled", cause), Set.of("peerStalled"));
+        diagnosis.checkCluster(Map.of(), Set.of());
+
+        assertThat(diagnosis.findings())
+                .map(Diagnosis.Finding::title)
+                .containsExactly("n3 is stalled", "The quorum is at risk");
+        Diagnosis.Finding finding = diagnosis.findings().get(0);
+        assertThat(finding.detail()).contains("waits for its disk");
+        assertThat(Files.readAllLines(Path.of("../docs/troubleshooting.md"))).contains("## " + finding.runbook());
+    }
+
+    @Test
     void peerWithAFullDiskReplacesNoOther() throws IOException {
         Map<String, Impairment> full = Map.of("n2", Impairment.LOW_DISK_SPACE);
 
