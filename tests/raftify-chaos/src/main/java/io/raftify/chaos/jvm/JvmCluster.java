@@ -272,6 +272,7 @@ public final class JvmCluster implements OperatorRound.Cluster, OverlappingJoins
     public void recover() {
         healNetwork();
         running.values().forEach(member -> member.disk().heal());
+        running.values().forEach(JvmMember::unblockApplying);
         for (String name : members()) {
             if (find(name).map(member -> member.status().failure()).isPresent()) {
                 stop(name);

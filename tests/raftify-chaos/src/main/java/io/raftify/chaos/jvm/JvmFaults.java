@@ -2,6 +2,7 @@ package io.raftify.chaos.jvm;
 
 import io.raftify.chaos.round.Fault;
 import io.raftify.chaos.round.MemberFaults;
+import io.raftify.chaos.round.Sickness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
@@ -42,6 +44,9 @@ public final class JvmFaults {
                 Fault.of("slow disk", this::slowDisk),
                 Fault.of("hanging disk", random -> hangingDisk(any(random))),
                 Fault.of("leader's hanging disk", random -> hangingDisk(cluster.leaderOrAny())),
+                Fault.of("blocked applying", random -> blockedApplying(any(random))),
+                Fault.of("blocked port", random -> blockedPort(any(random))),
+                Fault.of("no connections", random -> noConnections(any(random))),
                 Fault.of("failing disk", this::failingDisk),
                 Fault.of("member stopped", random -> stopped("member", List.of(any(random)))),
                 Fault.of("leader stopped", random -> stopped("leader", List.of(cluster.leaderOrAny()))),
@@ -49,6 +54,17 @@ public final class JvmFaults {
                 Fault.of("snapshot", this::snapshot)));
         all.addAll(new MemberFaults(cluster).all());
         return all;
+    }
+
+    /** The ways in which a member can run, but make no progress. Two of three hit the leader. */
+    public Sickness sicknesses() {
+        List<Function<String, Fault.Ongoing>> kinds = List.of(
+                this::frozenVolume, this::hangingDisk, this::blockedApplying, this::blockedPort, this::noConnections);
+        return random -> {
+            String victim = random.nextInt(3) == 0 ? any(random) : cluster.leaderOrAny();
+            return new Sickness.Case(
+                    victim, kinds.get(random.nextInt(kinds.size())).apply(victim));
+        };
     }
 
     Fault leaderCutOff() {
@@ -196,10 +212,32 @@ public final class JvmFaults {
     }
 
     private Fault.Ongoing hangingDisk(String name) {
-        with(name, member -> member.disk().stallNextWrite());
+        with(name, member -> member.disk().hang());
         return Fault.ongoing(
                 "disk of " + name + " hangs",
                 () -> with(name, member -> member.disk().heal()));
+    }
+
+    /** As during a long query, or while the log output of a command blocks. */
+    private Fault.Ongoing blockedApplying(String name) {
+        with(name, JvmMember::blockApplying);
+        return Fault.ongoing(name + " applies nothing", () -> with(name, JvmMember::unblockApplying));
+    }
+
+    /** A command also writes files, such as its replay record. */
+    private Fault.Ongoing frozenVolume(String name) {
+        List<Fault.Ongoing> parts = List.of(hangingDisk(name), blockedApplying(name));
+        return Fault.ongoing("volume of " + name + " is frozen", () -> parts.forEach(Fault.Ongoing::end));
+    }
+
+    private Fault.Ongoing blockedPort(String name) {
+        others(name).forEach(other -> with(other, member -> member.network().lose(name, kind -> true)));
+        return network("port of " + name + " is blocked");
+    }
+
+    private Fault.Ongoing noConnections(String name) {
+        others(name).forEach(other -> with(name, member -> member.network().lose(other, kind -> true)));
+        return network(name + " can open no connections");
     }
 
     private Fault.Ongoing failingDisk(RandomGenerator random) {

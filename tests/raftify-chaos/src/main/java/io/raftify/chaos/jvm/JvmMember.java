@@ -4,11 +4,17 @@ import io.raftify.chaos.round.Leaders;
 import io.raftify.chaos.round.ObjectStore;
 import io.raftify.member.FaultyMember;
 import io.raftify.member.UnreliableStore;
+import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
+import io.raftify.node.StateSnapshot;
+import io.raftify.node.StoredSnapshot;
 import io.raftify.transport.FaultyTransport;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One running member of rig (a). */
@@ -17,9 +23,10 @@ final class JvmMember {
     private final FaultyMember member;
     private final ObjectStore objects = new ObjectStore();
     private final NodeCalls calls;
+    private volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
 
     JvmMember(RaftNodeSettings settings, long seed, Leaders leaders) {
-        member = new FaultyMember(settings, objects, seed);
+        member = new FaultyMember(settings, new Blockable(), seed);
         calls = new NodeCalls(member.node(), objects);
         member.node().addListener(new RaftNodeListener() {
             @Override
@@ -61,7 +68,39 @@ final class JvmMember {
         var unused = member.node().snapshot();
     }
 
+    /** The next command waits until {@link #unblockApplying}. */
+    synchronized void blockApplying() {
+        if (mayApply.isDone()) {
+            mayApply = new CompletableFuture<>();
+        }
+    }
+
+    synchronized void unblockApplying() {
+        mayApply.complete(null);
+    }
+
     void stop() {
+        unblockApplying();
         member.node().close();
+    }
+
+    /** Waits outside the monitor of the objects, so that the rig can still look at them. */
+    private final class Blockable implements StateMachine {
+
+        @Override
+        public byte[] apply(CommittedCommand command) {
+            mayApply.join();
+            return objects.apply(command);
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return objects.snapshot();
+        }
+
+        @Override
+        public void restore(StoredSnapshot snapshot) throws IOException {
+            objects.restore(snapshot);
+        }
     }
 }

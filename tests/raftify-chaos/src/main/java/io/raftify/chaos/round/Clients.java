@@ -45,6 +45,7 @@ final class Clients {
     }
 
     void start(int count, int callsPerSecond, SplittableRandom random) {
+        stopping = false;
         for (int i = 0; i < count; i++) {
             int client = i;
             SplittableRandom own = random.split();
@@ -152,16 +153,30 @@ final class Clients {
     void healAndCheck() {
         subject.recover();
         for (String caller : subject.callers()) {
-            await(
-                    call(-1, caller, workload.write(), AFTER_HEALING).thenAccept(reply -> {
-                        if (reply.fate() != Fate.RETURNED) {
-                            offences.add("a write at " + caller + " failed after healing: " + reply.reason());
-                        }
-                    }),
-                    caller);
+            expectReturn(caller, workload.write(), "a write at " + caller + " failed after healing");
         }
         subject.recover(); // The judge needs those writes on every member.
         readEverything();
+    }
+
+    /** A write and a read must succeed through each caller but the sick one. The calls are part of the history. */
+    void checkServiceWithout(String sick, String when) {
+        for (String caller : subject.callers()) {
+            if (!caller.equals(sick)) {
+                expectReturn(caller, workload.write(), "a write at " + caller + " failed " + when);
+                expectReturn(caller, workload.reads().get(0), "a read at " + caller + " failed " + when);
+            }
+        }
+    }
+
+    private void expectReturn(String caller, Workload.Numbered action, String offence) {
+        await(
+                call(-1, caller, action, AFTER_HEALING).thenAccept(reply -> {
+                    if (reply.fate() != Fate.RETURNED) {
+                        offences.add(offence + ": " + reply.reason());
+                    }
+                }),
+                caller);
     }
 
     private void readEverything() {

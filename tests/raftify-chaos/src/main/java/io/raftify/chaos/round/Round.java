@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One workload under one seeded plan of faults, and the judgement. The seed decides clients, actions, faults, victims
@@ -61,6 +62,11 @@ public record Round(long seed, Plan plan, Duration duration) {
     }
 
     public Outcome play(Subject subject, Leaders leaders) {
+        return play(subject, leaders, null);
+    }
+
+    /** @param last begins after the faults of the plan, and lasts until the other members have served; null for none */
+    public Outcome play(Subject subject, Leaders leaders, @Nullable Sickness last) {
         SplittableRandom random = new SplittableRandom(seed);
         subject.reset(seed);
         Clients clients = new Clients(subject, plan.deadline(), seed);
@@ -85,11 +91,26 @@ public record Round(long seed, Plan plan, Duration duration) {
             // Sometimes long enough for a leader, sometimes not.
             pause(between(Duration.ZERO, plan.longest(), random), end);
         }
+        if (last != null) {
+            begun.add(outlast(last, subject, clients, random) + " to the end");
+        }
         History history = clients.stop();
         clients.healAndCheck();
         offences.addAll(clients.offences());
         offences.addAll(Judge.offences(subject, leaders, history));
         return new Outcome(seed, begun, history, leaders.terms(), offences);
+    }
+
+    /** Returns the description of the fault. */
+    private String outlast(Sickness sickness, Subject subject, Clients clients, SplittableRandom random) {
+        // The earlier faults may have left a member that does not vote yet.
+        var unused = clients.stop();
+        subject.recover();
+        clients.start(plan.clients(), plan.callsPerSecond(), random.split());
+        Sickness.Case sick = sickness.begin(random);
+        clients.checkServiceWithout(sick.victim(), "while " + sick.fault().description());
+        sick.fault().end();
+        return sick.fault().description();
     }
 
     private static Duration between(Duration shortest, Duration longest, SplittableRandom random) {

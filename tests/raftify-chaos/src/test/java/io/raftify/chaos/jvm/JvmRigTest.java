@@ -96,7 +96,8 @@ class JvmRigTest {
     private static Round.Outcome play(long seed, Path directory) {
         Leaders leaders = new Leaders();
         try (JvmCluster cluster = new JvmCluster(seed % 4 == 0 ? 5 : 3, directory, seed, leaders)) {
-            return new Round(seed, plan(new JvmFaults(cluster).all()), LENGTH).play(cluster, leaders);
+            JvmFaults faults = new JvmFaults(cluster);
+            return new Round(seed, plan(faults.all()), LENGTH).play(cluster, leaders, faults.sicknesses());
         }
     }
 
