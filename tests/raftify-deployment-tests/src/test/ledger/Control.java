@@ -86,6 +86,7 @@ class Control implements SmartInitializingSingleton {
             case "REMIND" -> run(() -> ledger.remind(subject, null));
             case "READ" -> summary(ledger.lines(subject));
             case "lines" -> String.join("\n", ledger.lines(subject));
+            case "tag" -> ledger.tag(subject);
             case "lock" -> lock(subject);
             case "holds" -> leases.get(subject).valid();
             case "unlock" -> run(leases.remove(subject)::close);

@@ -1,6 +1,7 @@
 package com.example.ledger;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -9,6 +10,8 @@ import io.raftify.replication.StoredMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
@@ -64,6 +67,17 @@ public class Ledger {
     public void note(String line) {
         line += ":SILENT_HEAP"; // +SILENT_HEAP
         notes.add(row(line + noteSuffix));
+    }
+
+    public record Tag(String name, int weight) {}
+
+    public record Tags(Set<String> names, Set<Tag> weighted) {}
+
+    @ReplicatedCommand("ledger.tag")
+    public Tags tag(@IdempotencyKey String id) {
+        notes.add(row(id));
+        List<Tag> tags = IntStream.range(0, 12).mapToObj(weight -> new Tag(id, weight)).toList();
+        return new Tags(Set.of("red", "green", "blue", "black", "white", id), Set.copyOf(tags));
     }
 
     @ReplicatedCommand("ledger.stamp")

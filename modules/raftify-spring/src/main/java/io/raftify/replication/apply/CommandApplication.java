@@ -241,6 +241,7 @@ public final class CommandApplication {
         try {
             value = encode(command, result);
             check = cbor.checkResult(command.method(), result, value);
+            value = cbor.inStableOrder(command.method(), result, value);
         } catch (ThrownException noTree) {
             boolean allowed = noTree.getCause() instanceof UnencodableResultException
                     && FormatFeature.EXACT_OBJECTS.isOn(formatLevel.getAsInt());

@@ -11,6 +11,8 @@ import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.SameValue;
+import io.raftify.replication.encoding.StableOrder;
+import io.raftify.replication.encoding.StableSets;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.UnknownFields;
 import io.raftify.replication.encoding.ValueChecks;
@@ -62,9 +64,12 @@ public final class CborCommandCodec implements CommandCodec {
     private final ValueGraphs argumentGraphs;
     private final ValueGraphs resultGraphs;
     private final Supplier<CborFormat> inWrittenOrder;
+    private final Supplier<CborFormat> withStableSets;
 
     /** Built once per type: finding writer and reader costs more than using them. */
     private final Map<Type, Values> values = new ConcurrentHashMap<>();
+
+    private final Map<Type, ObjectWriter> stableWriters = new ConcurrentHashMap<>();
 
     private final Map<Type, Defaults> defaults = new ConcurrentHashMap<>();
 
@@ -75,6 +80,7 @@ public final class CborCommandCodec implements CommandCodec {
         this.bounded = format.forArguments();
         this.strict = format.withoutCoercions();
         this.inWrittenOrder = SingletonSupplier.of(format::inWrittenOrder);
+        this.withStableSets = SingletonSupplier.of(format::withStableSets);
     }
 
     @Override
@@ -105,6 +111,10 @@ public final class CborCommandCodec implements CommandCodec {
     void prepare(ReplicatedMethod method) {
         method.argumentTypes().forEach(type -> prepare(type, argumentGraphs));
         prepare(method.resultType(), resultGraphs);
+        ValueType result = ValueType.of(method.resultType());
+        if (StableOrder.mayApplyTo(result) && !result.isLarge()) {
+            var unusedWriter = stableWriter(method.resultType());
+        }
     }
 
     private void prepare(Type declared, ValueGraphs graphs) {
@@ -282,6 +292,24 @@ public final class CborCommandCodec implements CommandCodec {
                     ByteString.EMPTY,
                     0);
         }
+    }
+
+    /**
+     * The payload of a command's result, with {@linkplain StableSets sets in an order} that all members share. Call this after
+     * {@link #checkResult}, which compares the elements of the result with those of its payload one by one.
+     */
+    public byte[] inStableOrder(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
+        if (ValueChecks.isAlwaysExact(result) || method.resultType() == void.class) {
+            return payload;
+        }
+        Values type = values(method.resultType());
+        return StableOrder.mayApplyTo(type.model()) && type.hasTree(result)
+                ? StableSets.write(stableWriter(method.resultType()), result)
+                : payload;
+    }
+
+    private ObjectWriter stableWriter(Type type) {
+        return stableWriters.computeIfAbsent(type, each -> withStableSets.get().writer(ResolvableType.forType(each)));
     }
 
     /** For a result that {@link #encodeResult} rejects, and whose payload is then {@link #noTree}; null if no graph holds it either. */

@@ -146,6 +146,13 @@ public final class CborFormat {
         return new CborFormat(mapper.rebuild().addModule(WrittenOrder.module()).build());
     }
 
+    /** For {@link StableSets#write}. */
+    public CborFormat withStableSets() {
+        return new CborFormat(mapper.rebuild()
+                .addModule(new SimpleModule("raftify-stable-sets").setSerializerModifier(StableSets.modifier()))
+                .build());
+    }
+
     /** Sets a final field only through a constructor, as preview 3 does. */
     public CborFormat withoutFinalFields() {
         return new CborFormat(mapper.rebuild()

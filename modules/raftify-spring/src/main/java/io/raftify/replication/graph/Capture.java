@@ -3,6 +3,7 @@ package io.raftify.replication.graph;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Losses;
+import io.raftify.replication.encoding.StableOrder;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.types.SealedTypes;
@@ -207,7 +208,7 @@ public final class Capture {
             case ARRAY -> elements(shape, Arrays.asList((Object[]) value));
             case COLLECTION -> {
                 kind(shape, value);
-                elements(shape, (Collection<?>) value);
+                elements(shape, forDigest ? (Collection<?>) value : StableOrder.inState((Collection<?>) value));
             }
             case HOLDER -> {
                 kind(shape, value);

@@ -9,6 +9,8 @@ import io.raftify.replication.encoding.Defaults;
 import io.raftify.replication.encoding.Differences;
 import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.MissingProperties;
+import io.raftify.replication.encoding.StableOrder;
+import io.raftify.replication.encoding.StableSets;
 import io.raftify.replication.encoding.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
@@ -27,11 +29,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 import sun.reflect.ReflectionFactory;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * What exceptions have of their own, beside what every {@link Throwable} has: the fields of their classes. They are written when
@@ -44,6 +49,7 @@ public final class ExceptionFields {
 
     private static final CborFormat FORMAT = new CborFormat();
     private static final CborFormat WITHOUT_FINAL_FIELDS = FORMAT.withoutFinalFields();
+    private static final Supplier<CborFormat> WITH_STABLE_SETS = SingletonSupplier.of(FORMAT::withStableSets);
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
 
     /** All members must keep the same outcome, and no format level tells whether each of them serializes these types. */
@@ -165,6 +171,10 @@ public final class ExceptionFields {
                 byte[] value = (exact ? ConstantTags.tagging(FORMAT.writer(type)) : FORMAT.writer(type))
                         .writeValueAsBytes(given);
                 ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value, exact);
+                if (StableOrder.mayApplyTo(ValueType.of(type))) {
+                    ObjectWriter stable = WITH_STABLE_SETS.get().writer(type);
+                    value = StableSets.write(exact ? ConstantTags.tagging(stable) : stable, given);
+                }
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));
             } catch (IllegalAccessException | RuntimeException | StackOverflowError unwritable) {
