@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.DigestParts;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,17 @@ class RunningHashTests {
                 .isEqualTo(hashOf(result(new Split(30, 70))))
                 .isNotEqualTo(hashOf(result(new Split(70, 30))));
         assertThat(hashOf(result(List.of(30, 70)))).isNotEqualTo(hashOf(result(List.of(70, 30))));
+    }
+
+    /** Logs, snapshots and replay records of release 98686418 hold these hashes. */
+    @Test
+    void resultsKeepTheirReleasedHashes() {
+        List<Object> mixed = List.of(30, 0.5, "text", true, new byte[] {1, -2}, new BigDecimal("1.10"));
+
+        assertThat(ResultHash.of(result(258))).isEqualTo(-2965273383809253268L);
+        assertThat(ResultHash.of(result(mixed))).isEqualTo(-4927297693200301504L);
+        assertThat(ResultHash.of(result(Map.of("fee", -3)))).isEqualTo(-6416567090074452128L);
+        assertThat(ResultHash.of(result("é"))).isEqualTo(-8612007150166203950L);
     }
 
     @Test
