@@ -72,7 +72,7 @@ class DataLayoutTests {
                     named(DataLayout.REPLAY),
                     DataLayout.REPLAY_FILE.pattern(),
                     named(DataLayout.REPLAY_STATE),
-                    named(DataLayout.REPLAY_UNFINISHED),
+                    named(DataLayout.REPLAY_UNFINISHED, DataLayout.REPLAY_EXPOSED),
                     named(DataLayout.SHARED_SETTINGS) + optional(DataLayout.NEW_SUFFIX)),
             directory(
                     named(DataLayout.DIVERGED),

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * snapshots/snapshot_INDEX/  state, tables, raftify_seal, __raft_snapshot_meta
  * snapshots/temp/            a snapshot that is being written or received
  * tables/                    GENERATION.lmdb
- * replay/                    NUMBER.v1, state.v1, shared-settings
+ * replay/                    NUMBER.v1, state.v1, exposed.v1, shared-settings
  * diverged/                  not-serving.txt, disabled-commands
  * repair/NUMBER/             cause.txt and the files from before a repair
  * repair/incoming/           snapshot_INDEX/, former/
@@ -118,6 +118,9 @@ public final class DataLayout {
 
     /** The log index of a command in which the member hangs or has failed. */
     public static final String REPLAY_UNFINISHED = "unfinished.v1";
+
+    /** How far the member has let its state out. */
+    public static final String REPLAY_EXPOSED = "exposed.v1";
 
     /** Hashes of the settings that commands read, as all members once had them. */
     public static final String SHARED_SETTINGS = "shared-settings";

@@ -40,6 +40,7 @@ public final class HistoryGuard implements AutoCloseable {
 
     private final AtomicBoolean used = new AtomicBoolean();
     private volatile Runnable closeRecord = () -> {};
+    private volatile Runnable closeHistory = () -> {};
     private volatile Runnable shutdownSnapshot = () -> {};
     private long ticks;
     private long indexAtLastTick;
@@ -72,9 +73,10 @@ public final class HistoryGuard implements AutoCloseable {
             machine.ifIdle(started::closing);
             started.record().ifPresent(record -> {
                 flush(record);
-                record.close();
+                record.end();
             });
         };
+        closeHistory = started::close;
         context.getBeanProvider(DivergenceWatch.class).ifAvailable(watch -> {
             started.announce(watch);
             machine.followRules(context.getBean(RaftNode.class), watch, started);
@@ -144,5 +146,6 @@ public final class HistoryGuard implements AutoCloseable {
         timer.shutdownNow();
         Optional.ofNullable(deployments.prepared()).ifPresent(Deployment::close);
         closeRecord.run();
+        closeHistory.run();
     }
 }

@@ -26,6 +26,7 @@ import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
+import io.raftify.replication.deploy.ExposureLimit;
 import io.raftify.replication.deploy.LocalState;
 import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.divergence.Checkpoints;
@@ -540,6 +541,16 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             synchronized (ReplicatedStateMachine.this) {
                 return guarded.capture(origin.lastCommand(), confirmed, uncompared());
             }
+        }
+
+        @Override
+        public ExposureLimit exposureLimit() {
+            return guarded.exposureLimit();
+        }
+
+        @Override
+        public Set<String> commandNames(Set<Integer> hashCodes) {
+            return guarded.commandNames(hashCodes);
         }
 
         @Override

@@ -27,9 +27,15 @@ public sealed interface Action {
     /** Return to the last state that this member had, and answer with {@link Event.Loaded} and {@link Event.Doubted}. */
     record Reload() implements Action {}
 
-    /** Transfer the leadership. */
+    /** Write to the disk that this member shows nothing more until a seal covers that command, and answer with {@link Event.Promised}. */
+    record Withhold(long command) implements Action {}
+
+    /** Transfer the leadership, or answer with {@link Event.HandOverFailed}. */
     record HandOver(String voter) implements Action {}
 
     /** Warn that this member continues with a state that nothing could confirm, so that answers since that entry may change. */
     record Warn(Report.Claim claim, long since) implements Action {}
+
+    /** Warn that a result since that entry has differed from the one in the log, although all voters have the same state. */
+    record WarnOfVariation(long since) implements Action {}
 }

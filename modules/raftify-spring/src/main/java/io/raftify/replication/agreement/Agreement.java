@@ -10,6 +10,7 @@ import io.raftify.replication.agreement.Entry.Mark;
 import io.raftify.replication.agreement.Entry.Note;
 import io.raftify.replication.agreement.Entry.Seal;
 import io.raftify.replication.agreement.Report.Claim;
+import io.raftify.replication.agreement.Report.Preparation;
 import io.raftify.replication.agreement.Report.Vote;
 import io.raftify.replication.agreement.Summary.Loss;
 import java.util.ArrayDeque;
@@ -22,8 +23,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,16 +45,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>Only confirmed state leaves a member. {@link #mayExpose} is the one gate.
  *   <li>A member that contradicts a note is no longer confirmed. If it contradicts a seal, it copies sealed state from a peer.
  *   <li>A leader takes commands only if it is confirmed and runs the deciding build. Otherwise it switches or hands over.
- *   <li>Only a switch changes the deciding build. It needs a quorum that has left the old build, and one that has stored the state.
+ *   <li>Only a switch changes the deciding build. It needs a quorum that has left the old build, and one that has the state on its disks.
  *   <li>A seal is final, so the voters can outvote the leader before it seals, but not on outcomes that callers may have seen.
  *   <li>A leader whose build has no quorum holds its answers until they are sealed, so that another build can continue without it.
- *   <li>If no running voter is confirmed, a voter with a {@link Claim} takes over. Otherwise the cluster waits, and says for what.
+ *   <li>If no running voter is confirmed, a voter with a {@link Claim} takes over.
+ *   <li>Any build may decide a command that has reached nobody. Every member proves that with a {@link Promise}.
+ *   <li>Voters that all have the same state continue, although a result has varied. Otherwise the cluster waits, and says for what.
  * </ol>
  *
  * <p>For example, build X charges a fee of 1, and build Y charges 2. A member restarts with Y and runs a payment, so it is unconfirmed
  * and answers no query. The next seal contradicts it, so it copies the state with the fee of 1. When a second member of three runs Y,
- * the leader pauses commands and seals. Both members copy and store that state, the leader hands over, and its successor appends the
- * switch. Only payments after the switch cost 2.
+ * both show in a rehearsal that they can copy and store in time. The leader then pauses commands and seals. Both members copy and store
+ * that state, the leader hands over, and its successor appends the switch.
+ * Only payments after the switch cost 2.
  *
  * <p>This class has no clock, lock, thread or I/O, and it is not thread-safe. A <em>shell</em> passes events to {@link #step} and
  * performs the actions. The other public methods change nothing, and their answers hold until the next step.
@@ -66,8 +72,8 @@ public final class Agreement {
 
     private static final int MAX_REPLACED = 16;
 
-    /** Commands pause for a switch only when the next build has at most this many entries left to apply. */
-    private static final int MAX_LAG = 500;
+    /** A voter that could not lead is not asked again for this part of an election timeout. */
+    private static final int HAND_OVERS_PER_TIMEOUT = 4;
 
     /** What the shell does with the next committed entry. */
     public enum Next {
@@ -83,6 +89,11 @@ public final class Agreement {
     private final List<Action> actions = new ArrayList<>();
     private long build;
     private boolean canHold = true;
+    private final long electionTimeout;
+    private final Timeouts timeouts;
+
+    /** The time of the last {@link Event.Tick}. */
+    private long now;
 
     // What the log says, up to the last entry that was applied or passed over.
 
@@ -136,8 +147,11 @@ public final class Agreement {
     /** Whether this member has loaded a copy. The first one can take long, and later ones have only the recent changes. */
     private boolean hasCopied;
 
-    /** Whether the replay record shows that the last command was answered with the outcome that it has here. */
-    private boolean answeredLastCommand;
+    /** The last command that was answered with the outcome that it has here, as the replay record shows. */
+    private long lastAnswered;
+
+    /** The running hash after the last entry that was applied. */
+    private long outcomes;
 
     /** The last command of another build that the replay record does not have. */
     private long lastUnrecorded;
@@ -160,6 +174,20 @@ public final class Agreement {
     /** Whether the member is returning to a state that it had given up. That state must not pass the gate when it is loaded. */
     private boolean reloading;
 
+    // What this member has shown.
+
+    /** The last command of a state that has passed the gate in this run, or that it has loaded. */
+    private long shown;
+
+    /** See {@link Event.ExposedEarlier}. */
+    private long exposedEarlier = NEVER;
+
+    /** Nothing more passes the gate until a seal covers this command. */
+    private long withheld;
+
+    /** The value of {@link #withheld} on the disk. */
+    private long promised;
+
     // What waits for this member's state.
 
     private boolean readerWaits;
@@ -172,6 +200,12 @@ public final class Agreement {
     /** The last command in the snapshot on disk, or -1 if that snapshot does not lead to the current state. */
     private long stored;
 
+    /** See {@link Preparation#kept}. */
+    private long kept;
+
+    /** Whether a switch to this build has relied on this member's replay. The member stores its state once it has caught up. */
+    private boolean owesSnapshot;
+
     /** For each peer that wants a copy, the index that the copy must have reached. */
     private final Map<String, Long> copyRequests = new LinkedHashMap<>();
 
@@ -182,14 +216,12 @@ public final class Agreement {
     private long overdueMark;
 
     private boolean awaitsCopy;
-    private int copyAttempts;
-
-    /** Whether a copy did not match its seal. The next attempt waits for another seal, which makes the source notice that. */
-    private boolean copyWasWrong;
+    private final CopyAttempts copies = new CopyAttempts();
 
     // What this member knows about the others.
 
     private List<String> voters = List.of();
+    private List<String> learners = List.of();
     private final Map<String, Report> reports = new LinkedHashMap<>();
     private final Set<String> silent = new HashSet<>();
     private @Nullable Report leader;
@@ -216,24 +248,39 @@ public final class Agreement {
 
     private boolean handingOver;
 
-    /** Whether a switch took too long. The deciding build continues until a retry is due. */
+    private final FailedPeers failedSuccessors = new FailedPeers();
+
+    /** Whether this member was already leaving when it was elected. Nothing else then makes it hand over. */
+    private boolean electedWhileLeaving;
+
+    private SwitchAttempts switches;
+
+    /** Whether this leader has waited too long to switch to its own build. It hands back, unless a retry comes first. */
     private boolean postponed;
 
     private boolean comparisonDue;
 
-    public Agreement(String self, long build) {
+    /** @param electionTimeout in milliseconds */
+    public Agreement(String self, long build, long electionTimeout) {
         require(build != NONE, "a member has a build");
         this.self = self;
         this.build = build;
+        this.electionTimeout = electionTimeout;
+        this.timeouts = new Timeouts(electionTimeout);
+        this.switches = new SwitchAttempts(electionTimeout);
     }
 
     /** Takes one event into account, and returns what the shell must do now, in order. */
     public List<Action> step(Event event) {
         handle(event);
         compareWithLeader();
+        if (mayExposeState()) {
+            shown = Math.max(shown, lastCommand);
+        }
         if (leads()) {
             lead();
         }
+        updatePromise();
         serveWhatWaits();
         requestCopy();
         checkInvariants();
@@ -259,6 +306,7 @@ public final class Agreement {
         } else if (event instanceof Event.Stored snapshot) {
             storing = false;
             stored = snapshot.summary().lastCommand();
+            kept = Math.max(kept, snapshot.summary().lastSeal().mark());
             mustStore &= snapshotDue;
         } else if (event instanceof Event.StoreFailed) {
             storing = false;
@@ -286,27 +334,33 @@ public final class Agreement {
             snapshotDue = true;
         } else if (event instanceof Event.ComparisonDue) {
             comparisonDue = leads();
-        } else if (event instanceof Event.RetryDue) {
-            postponed = false;
-            copyWasWrong = false;
-            standing = standing == FORWARDING ? COPYING : standing;
+        } else if (event instanceof Event.Tick tick) {
+            passTime(tick.now());
         } else if (event instanceof Event.CopyRequested request) {
             copyRequests.put(request.peer(), request.atLeast());
         } else if (event instanceof Event.CopyFailed) {
             awaitsCopy = false;
-            copyAttempts++;
+            copies.failed(now);
         } else if (event instanceof Event.Silent lost) {
             forget(lost.peer());
         } else if (event instanceof Event.Voters changed) {
             voters = List.copyOf(changed.voters());
+        } else if (event instanceof Event.Learners changed) {
+            learners = List.copyOf(changed.learners());
+        } else if (event instanceof Event.ExposedEarlier limit) {
+            exposedEarlier = limit.command();
+        } else if (event instanceof Event.Promised promise) {
+            promised = promise.command();
+            withheld = Math.max(withheld, promised);
         } else if (event instanceof Event.Elected elected) {
             beginTerm(elected.term());
         } else if (event instanceof Event.Deposed) {
             ledTerm = 0;
         } else if (event instanceof Event.Leaving departure) {
             leaving = departure.leaving();
-        } else if (event instanceof Event.TimedOut) {
-            giveUp();
+        } else if (event instanceof Event.HandOverFailed failure) {
+            handingOver = false;
+            failedSuccessors.add(failure.voter(), now);
         } else if (event instanceof Event.Trusted trusted) {
             trust(trusted.through());
         } else {
@@ -326,7 +380,8 @@ public final class Agreement {
 
     /** The last entry that {@link #mayExpose} lets out; -1 if there is none. */
     public long exposedThrough() {
-        return disputed || earlySeal != null ? -1 : Math.min(confirmedThrough, heldAfter);
+        long confirmed = disputed || earlySeal != null ? -1 : Math.min(confirmedThrough, heldAfter);
+        return withholds() ? Math.min(confirmed, Math.max(shown, lastSeal.mark())) : confirmed;
     }
 
     /** Whether the current state may leave this member. */
@@ -366,7 +421,7 @@ public final class Agreement {
 
     /** Whether the gate stays open after a command that this build has taken. */
     public boolean staysOpenAfter(Command command) {
-        return heldAfter == NEVER && (command.build() == build || command.build() == NONE);
+        return heldAfter == NEVER && !withholds() && (command.build() == build || command.build() == NONE);
     }
 
     /**
@@ -446,8 +501,23 @@ public final class Agreement {
         return reported != null ? reported : Wait.LEADER;
     }
 
+    /** Whether this member has given up on getting the state soon. It cannot answer queries, so it is not ready. */
+    public boolean cannotCopy() {
+        return copies.hasGivenUp();
+    }
+
+    /** Whether the leader waits for this member to keep a sealed state, so that a copy is urgent. */
+    public boolean isRehearsing() {
+        return leader != null && leader.preparation().rehearsal() > kept;
+    }
+
     public Standing standing() {
         return standing;
+    }
+
+    /** The last command that this member has applied or passed over. */
+    public long lastCommand() {
+        return lastCommand;
     }
 
     /** The last seal that this member has read. */
@@ -476,7 +546,9 @@ public final class Agreement {
                 wantsSeal(),
                 claim(),
                 leaving,
-                leads() ? wait : null);
+                leads() ? wait : null,
+                new Preparation(replays(), kept, leads() ? switches.rehearsal() : 0),
+                promise());
     }
 
     // Following the log (rule 1)
@@ -502,9 +574,10 @@ public final class Agreement {
     private void apply(Event.Applied applied) {
         require(!isStopped() && earlySeal == null && !mustStore, "the shell applies an entry only if next() allows it");
         Entry entry = applied.entry();
+        outcomes = applied.outcomes();
         if (entry.content() instanceof Command command) {
             unchecked.add(new Note(entry.index(), applied.outcomes()));
-            answeredLastCommand = applied.recorded();
+            lastAnswered = applied.recorded() ? entry.index() : lastAnswered;
             lastErratic = applied.erratic() ? entry.index() : lastErratic;
             if (command.build() == NONE) {
                 // Without notes there is no evidence. The members then vote on their digests, as in earlier releases.
@@ -619,11 +692,13 @@ public final class Agreement {
         long successor = seal.build() == NONE ? deciding() : seal.build();
         if (successor != deciding() && deciding() != NONE) {
             replaceBuild(successor);
+            switches = new SwitchAttempts(electionTimeout);
+            owesSnapshot = successor == build && stored < lastCommand;
         }
         lastSeal = new Seal(seal.mark(), seal.digest(), successor);
         heldAfter = markHolds ? seal.mark() : NEVER;
         disputed = false;
-        copyWasWrong = false;
+        copies.sealed();
         closeMark();
         if (own != null && !isStopped()) {
             compare(own, seal);
@@ -650,6 +725,7 @@ public final class Agreement {
         } else if (loss == null || loss.build() == build) {
             unchecked.removeIf(note -> note.command() < seal.mark());
             prepared = true;
+            kept = stored >= 0 ? seal.mark() : kept;
             standing = Math.min(lastDoubt, lastCommand) < seal.mark() ? CONFIRMED : UNCONFIRMED;
             confirmedThrough = standing == CONFIRMED ? index : Math.max(confirmedThrough, seal.mark());
             // After a restart, nobody would vouch for the replay that has led to this state.
@@ -688,9 +764,12 @@ public final class Agreement {
             copyRequests.keySet().forEach(peer -> actions.add(new Action.RefuseCopy(peer)));
             copyRequests.clear();
         }
-        // A switch needs a quorum that has stored the state.
-        if (standing == CONFIRMED && waitsFor() == Wait.SWITCH && stored < lastCommand && !storing) {
+        if (standing == CONFIRMED && stored < lastCommand && !storing && isSnapshotNeededForSwitch()) {
             snapshotDue = true;
+        }
+        if (owesSnapshot && isCurrent()) {
+            owesSnapshot = false;
+            snapshotDue |= standing == CONFIRMED && !storing;
         }
         if (readerWaits && mayServeReaders()) {
             readerWaits = false;
@@ -714,6 +793,19 @@ public final class Agreement {
         }
     }
 
+    /** A switch needs a quorum with the state on its disks. For a member of the next build, its replay is enough. */
+    private boolean isSnapshotNeededForSwitch() {
+        if (waitsFor() != Wait.SWITCH) {
+            return false;
+        }
+        boolean accepted = leads() || (leader != null && leader.preparation().replays());
+        return !(accepted && replays() && buildOfQuorum(currentVoters()) == build);
+    }
+
+    private boolean replays() {
+        return standing == CONFIRMED && stored >= 0;
+    }
+
     private boolean isSealed() {
         return lastCommand < lastSeal.mark();
     }
@@ -729,10 +821,11 @@ public final class Agreement {
 
     private boolean wantsSeal() {
         if (isStopped()) {
-            return copyWasWrong;
+            return copies.wantsSeal();
         }
         boolean urgent = !prepared || waitsFor() == Wait.SWITCH || lastContradiction > lastSeal.mark();
-        return needsSealedState() || (standing == UNCONFIRMED && urgent);
+        boolean bound = standing == CONFIRMED && withheld != NEVER && withholds() && isCurrent();
+        return needsSealedState() || bound || (standing == UNCONFIRMED && urgent);
     }
 
     /** What a snapshot or a copy of the current state carries. */
@@ -791,19 +884,26 @@ public final class Agreement {
     }
 
     private void requestCopy() {
-        if (standing != COPYING || awaitsCopy || copyWasWrong) {
+        if (standing != COPYING || awaitsCopy || !copies.mayAsk()) {
             return;
         }
-        List<String> sources = new ArrayList<>();
+        List<Report> sources = new ArrayList<>();
         for (Report peer : reports.values()) {
             if (peer.standing() == CONFIRMED && isUsableBy(build, peer)) {
-                sources.add(peer.member());
+                sources.add(peer);
             }
         }
         if (!sources.isEmpty()) {
             awaitsCopy = true;
-            actions.add(new Action.RequestCopy(sources.get(Math.floorMod(copyAttempts, sources.size())), index));
+            actions.add(new Action.RequestCopy(copies.choose(sources, bestSourceFirst()), index));
         }
+    }
+
+    /** A copy stalls the commands of its source, so a follower is preferred while the leader takes commands. */
+    private Comparator<Report> bestSourceFirst() {
+        boolean serves = waitsFor() == Wait.NOTHING;
+        return Comparator.comparing((Report peer) -> peer.build() != deciding())
+                .thenComparing(peer -> (peer.waitsFor() != null) == serves);
     }
 
     private static boolean isUsableBy(long build, Report peer) {
@@ -816,18 +916,27 @@ public final class Agreement {
         Digest loaded = event.loaded();
         if (loaded == null) {
             hasCopied = false;
+            // An earlier run may have shown this snapshot.
+            shown = Math.max(shown, index);
             stop(FORWARDING);
             return;
         }
         if (event.copy() && !beforeLoss(event.written()).matches(lastSeal.digest())) {
             // The source has changed since the seal, or another build has dropped data from it.
-            copyWasWrong = true;
-            copyAttempts++;
+            copies.wasWrong(now);
             stop(COPYING);
             return;
         }
+        copies.succeeded();
+        shown = Math.max(shown, lastCommand);
+        boolean convertedBack = loss != null && loss.build() != build && loaded.matches(loss.before());
+        if (convertedBack) {
+            // Another build has only converted the state, and this build has converted it back.
+            loss = null;
+            captured = captured == null ? null : loaded;
+        }
         boolean lostByOtherBuild = loss != null && loss.build() != build;
-        if (!loaded.matches(event.written())) {
+        if (!convertedBack && !loaded.matches(event.written())) {
             loss = new Loss(build, index, event.written(), loaded);
             if (lostByOtherBuild) {
                 // No seal can tell whether both losses together have left the state that counts.
@@ -851,6 +960,8 @@ public final class Agreement {
             stored = -1;
             mustStore = true;
             snapshotDue = true;
+        } else {
+            kept = lastSeal.mark();
         }
     }
 
@@ -888,7 +999,8 @@ public final class Agreement {
         overdueMark = 0;
         earlySeal = null;
         disputed = false;
-        answeredLastCommand = false;
+        lastAnswered = 0;
+        owesSnapshot = false;
         lastUnrecorded = 0;
         unfinished = 0;
         storing = false;
@@ -935,6 +1047,11 @@ public final class Agreement {
     /** Whether every voter has either reported in this term or is unreachable. */
     private boolean knowsAllVoters(List<Report> current) {
         return current.size() + voters.stream().filter(silent::contains).count() == voters.size();
+    }
+
+    /** Whether this member has read all that its leader had read at its last report. */
+    private boolean isCurrent() {
+        return leads() ? hasCaughtUp() : leader != null && leader.term() == term && leader.index() <= index;
     }
 
     private int quorum() {
@@ -984,6 +1101,8 @@ public final class Agreement {
         recounting = false;
         handingOver = false;
         postponed = false;
+        electedWhileLeaving = leaving;
+        switches.cancel();
     }
 
     /** The note for the next entry that this leader appends. It covers the outcomes that callers may have seen, and no others. */
@@ -1011,7 +1130,11 @@ public final class Agreement {
         } else {
             wait = leadWithDecidingBuild();
         }
-        quiet &= !mayTakeCommands();
+        if (mayTakeCommands()) {
+            quiet = false;
+            electedWhileLeaving = false;
+            switches.serves(now);
+        }
     }
 
     /** The ordinary leader. It takes commands unless it has a reason to pause, and it seals what it took before a pause. */
@@ -1021,11 +1144,13 @@ public final class Agreement {
         if (mustStore) {
             pause = Wait.SNAPSHOT;
         } else if (leaving) {
-            pause = Wait.DEPARTURE;
+            pause = depart();
         } else if (recounting) {
             pause = Wait.SEAL;
-        } else if (mixed && !postponed) {
+        } else if (mixed) {
             pause = prepareSwitch();
+        } else {
+            switches.cancel();
         }
         if (handingOver) {
             return Wait.HAND_OVER;
@@ -1033,16 +1158,62 @@ public final class Agreement {
         boolean hold = mixed && canHold && isAlone();
         boolean holdChanges = hold != (heldAfter != NEVER);
         boolean settles = pause != Wait.NOTHING && !mustStore && !quiet;
-        Wait vote = seal(holdChanges || lastCommand > heldAfter || settles ? Purpose.NOW : Purpose.ON_REQUEST, hold);
+        boolean rehearses = switches.rehearsal() > lastSeal.mark();
+        boolean needsSeal = holdChanges || lastCommand > heldAfter || settles || rehearses;
+        Wait vote = seal(needsSeal ? Purpose.NOW : Purpose.ON_REQUEST, hold);
         return pause == Wait.NOTHING ? vote : pause;
     }
 
+    private Wait depart() {
+        Report successor = electedWhileLeaving ? find(successors(), voter -> mayTransferTo(voter.member())) : null;
+        return successor == null ? Wait.DEPARTURE : handOver(successor);
+    }
+
+    /** The current voters, in the order in which this leader offers them the leadership. */
+    private List<Report> successors() {
+        List<Report> current = currentVoters();
+        current.sort(failedSuccessors.order());
+        return current;
+    }
+
     private Wait handOver(Report successor) {
-        if (!appending) {
+        long recently = now - electionTimeout / HAND_OVERS_PER_TIMEOUT;
+        if (!appending && !failedSuccessors.hasFailedSince(successor.member(), recently)) {
             handingOver = true;
             actions.add(new Action.HandOver(successor.member()));
         }
         return Wait.HAND_OVER;
+    }
+
+    // The passing of time
+
+    private void passTime(long time) {
+        now = time;
+        copies.passTime(now);
+        failedSuccessors.forgetOld(now);
+        Timeouts.Due due = timeouts.at(now, awaited(), hearsOtherBuild());
+        if (due == Timeouts.Due.TIMEOUT) {
+            giveUp();
+        } else if (due == Timeouts.Due.RETRY) {
+            tryAgain();
+        }
+    }
+
+    /** The mark at which this member pauses, or why it refuses commands; null if it does neither. */
+    private @Nullable Object awaited() {
+        if (next() == Next.LOOK_AHEAD) {
+            return index;
+        }
+        return leads() && !mayTakeCommands() ? wait : null;
+    }
+
+    private void tryAgain() {
+        postponed = false;
+        // A promise that could not be written is tried again.
+        if (promised < withheld) {
+            actions.add(new Action.Withhold(withheld));
+        }
+        standing = standing == FORWARDING ? COPYING : standing;
     }
 
     /** A timeout ends a pause, but it never decides whose state counts. */
@@ -1064,32 +1235,47 @@ public final class Agreement {
         return false;
     }
 
-    /** The deciding build pauses commands once a quorum could continue with another build, and hands over once that has the state. */
+    /**
+     * The deciding build pauses commands once a quorum has shown in a rehearsal that it can continue with another build. It hands over
+     * once that quorum has the state.
+     */
     private Wait prepareSwitch() {
-        List<Report> current = currentVoters();
+        List<Report> current = successors();
         long next = buildOfQuorum(current);
         Predicate<Report> willing = voter -> voter.build() == next && !voter.leaving();
         Predicate<Report> fit = voter -> voter.prepared() || voter.standing() == CONFIRMED;
-        Predicate<Report> near = voter -> wait == Wait.SWITCH || index - voter.index() <= MAX_LAG;
-        if (next == build || count(current, willing.and(fit).and(near)) < quorum()) {
+        if (next == build || count(current, willing.and(fit)) < quorum()) {
+            switches.cancel();
             return Wait.NOTHING;
         }
-        Predicate<Report> able = willing.and(this::hasStored).and(voter -> voter.sealedMark() == lastSeal.mark());
+        long rehearsal = switches.rehearsal();
+        if (rehearsal != 0
+                && count(current, willing.and(voter -> voter.preparation().kept() >= rehearsal)) >= quorum()) {
+            switches.rehearsed(now);
+        }
+        if (!switches.pauses(now)) {
+            switches.rehearseIfDue(index, now);
+            return Wait.NOTHING;
+        }
+        Predicate<Report> able =
+                willing.and(voter -> hasOnDisk(voter, next)).and(voter -> voter.sealedMark() == lastSeal.mark());
         Report successor = find(current, able);
         return successor != null && isSettled() && count(current, able) >= quorum() ? handOver(successor) : Wait.SWITCH;
     }
 
-    private boolean hasStored(Report voter) {
-        return voter.standing() == CONFIRMED && voter.stored() >= lastCommand;
+    /** Whether that build finds the current state on the voter's disk, in a snapshot or by a replay that it has already made. */
+    private boolean hasOnDisk(Report voter, long next) {
+        boolean replayed = voter.preparation().replays() && voter.build() == next && voter.index() >= lastCommand;
+        return voter.standing() == CONFIRMED && (voter.stored() >= lastCommand || replayed);
     }
 
     /** A confirmed leader whose build does not decide takes no commands. It switches if it may, and otherwise hands over. */
     private Wait leadWithOtherBuild() {
-        List<Report> current = currentVoters();
+        List<Report> current = successors();
         Report decider = find(current, voter -> decides(voter) && !voter.leaving());
         if (mayDecide(build, current) && !(postponed && decider != null)) {
             boolean safe = deciding() == NONE
-                    || count(current, voter -> hasStored(voter) && isUsableBy(build, voter)) >= quorum();
+                    || count(current, voter -> hasOnDisk(voter, build) && isUsableBy(build, voter)) >= quorum();
             seal(safe ? Purpose.SWITCH : Purpose.ON_REQUEST, false);
             return Wait.SWITCH;
         }
@@ -1186,7 +1372,7 @@ public final class Agreement {
     private void appendSeal(Digest digest, Purpose purpose) {
         recounting = false;
         Claim claim = claim();
-        if (claim != Claim.NONE && claim != Claim.HELD) {
+        if (standing == UNCONFIRMED && claim != Claim.HELD) {
             actions.add(new Action.Warn(claim, claim == Claim.TRUSTED ? 0 : lastSeal.mark()));
         }
         // Only a switch drops data for all members.
@@ -1273,7 +1459,7 @@ public final class Agreement {
         return same < quorum();
     }
 
-    // Continuing without a confirmed voter (rule 8)
+    // Continuing without a confirmed voter (rules 8 to 10)
 
     /** Why this state may count although no seal has confirmed it. */
     private Claim claim() {
@@ -1286,35 +1472,94 @@ public final class Agreement {
         if (trustedThrough != 0 && trustedThrough >= lastCommand) {
             return Claim.TRUSTED;
         }
+        if (unfinished > lastSeal.mark() && contradictsNothing()) {
+            return Claim.UNFINISHED;
+        }
+        boolean answeredLastCommand = lastAnswered != 0 && lastAnswered == lastCommand;
+        return answeredLastCommand && contradictsNothing() ? Claim.ANSWERED : Claim.NONE;
+    }
+
+    /** Whether this member could take over from a leader that holds its answers, without hearing from that leader again. */
+    public boolean mayContinueHeldState() {
+        return claim() == Claim.HELD && buildOfQuorum(currentVoters()) == build;
+    }
+
+    private boolean contradictsNothing() {
         // An only voter has nobody to copy from. If its replay record is complete, it goes by that, which tolerates
         // results that vary.
         boolean goesByRecord = voters.size() == 1 && lastUnrecorded <= lastSeal.mark();
         boolean matchesNotes = lastContradiction <= lastSeal.mark() || goesByRecord;
-        boolean contradictsNothing = confirmedThrough >= lastSeal.mark() && matchesNotes;
-        if (unfinished > lastSeal.mark() && contradictsNothing) {
-            return Claim.UNFINISHED;
+        return confirmedThrough >= lastSeal.mark() && matchesNotes;
+    }
+
+    private boolean withholds() {
+        return withheld > Math.max(shown, lastSeal.mark());
+    }
+
+    /** Whether another build may yet decide that command, or has done so. The replay record must not keep its outcome here. */
+    public boolean mayBeOverruled(long command) {
+        return withholds() && withheld != NEVER && command <= withheld;
+    }
+
+    /** A member makes its promise when no voter can continue otherwise. A seal ends it, whichever build has written that seal. */
+    private void updatePromise() {
+        if (withheld == NEVER
+                && isCurrent()
+                && (leads() || Objects.requireNonNull(leader).standing() == CONFIRMED)) {
+            // A takeover that relied on a forgotten promise would be in the log by now. A replay has to reach it too.
+            withheld = lastSeal.mark();
+            promised = withheld;
+            actions.add(new Action.Withhold(withheld));
         }
-        return answeredLastCommand && contradictsNothing ? Claim.ANSWERED : Claim.NONE;
+        boolean stranded = waitsFor() == Wait.DECIDING_BUILD || waitsFor() == Wait.STATE;
+        if (stranded && isCurrent() && !isSealed() && withheld < lastCommand) {
+            withheld = lastCommand;
+            actions.add(new Action.Withhold(withheld));
+        }
+    }
+
+    private @Nullable Promise promise() {
+        if (promised < lastCommand || promised == 0 || isSealed()) {
+            return null;
+        }
+        long exposed = Math.min(lastCommand, Math.max(exposedEarlier, shown));
+        long repeated = contradictsNothing() ? Math.max(lastAnswered, confirmedThrough) : -1;
+        return new Promise(lastCommand, exposed, repeated, outcomes);
+    }
+
+    /** Whether every member, learners included, has promised that the voter's state changes nothing that it has shown. */
+    private boolean keepsAllAnswers(Report voter) {
+        Promise own = voter.promise();
+        if (own == null || own.command() != lastCommand) {
+            return false;
+        }
+        return Stream.concat(voters.stream(), learners.stream()).allMatch(member -> {
+            Report report = member.equals(self) ? report() : reports.get(member);
+            Promise promise = report == null ? null : report.promise();
+            return promise != null && own.keepsAnswersOf(promise);
+        });
     }
 
     /** A leader that is not confirmed looks for a voter that is. Only if there is none does a claim count. */
     private Wait leadUnconfirmed() {
         List<Report> current = currentVoters();
         // The best successor comes first.
-        current.sort(Comparator.comparing(Report::leaving).thenComparing(voter -> !decides(voter)));
+        current.sort(failedSuccessors.order().thenComparing(Report::leaving).thenComparing(voter -> !decides(voter)));
         Report confirmed = find(current, voter -> voter.standing() == CONFIRMED);
         if (confirmed != null) {
             return handOver(confirmed);
         }
-        if (!knowsAllVoters(current)) {
+        // Nobody has seen a held answer, so a voter that runs but does not report, as a sick leader does, cannot
+        // object.
+        if (!knowsAllVoters(current) && !mayContinueHeldState()) {
             return Wait.REPORTS;
         }
         // Any other voter may have finished that command, and may have lost its record since.
         boolean noneFinished = count(current, voter -> voter.claim() == Claim.UNFINISHED) == voters.size();
         Predicate<Report> mayTakeOver = voter -> switch (voter.claim()) {
-            case NONE -> false;
+            case NONE -> keepsAllAnswers(voter) && mayDecide(voter.build(), current);
             case HELD, ANSWERED -> mayDecide(voter.build(), current);
-            case UNFINISHED -> noneFinished && mayDecide(voter.build(), current);
+            case UNFINISHED -> (noneFinished || keepsAllAnswers(voter)) && mayDecide(voter.build(), current);
             case TRUSTED -> true;
         };
         if (mayTakeOver.test(report())) {
@@ -1323,7 +1568,43 @@ public final class Agreement {
             return Wait.SEAL;
         }
         Report heir = find(current, mayTakeOver);
-        return heir != null ? handOver(heir) : stranded(current);
+        if (heir != null) {
+            return handOver(heir);
+        }
+        return sealEqualStates(current) ? Wait.SEAL : stranded(current);
+    }
+
+    /**
+     * A result that varies makes every member doubt its state. If all voters have the same state, there is nothing to choose. A quorum
+     * is not enough, because the absent leader may have answered from another state. Returns whether the comparison is under way.
+     */
+    private boolean sealEqualStates(List<Report> current) {
+        boolean doubtsOnlyNotes = standing == UNCONFIRMED && confirmedThrough >= 0 && loss == null;
+        Predicate<Report> alike = voter -> voter.build() == deciding() && voter.standing() == UNCONFIRMED;
+        if (!doubtsOnlyNotes || lastContradiction <= lastSeal.mark() || count(current, alike) < voters.size()) {
+            return false;
+        }
+        if (!appending && openMark == 0) {
+            appendMark(false);
+        }
+        Digest own = captured;
+        if (appending || own == null || count(current, this::hasVoted) < voters.size()) {
+            return true;
+        }
+        boolean equal = count(
+                        current,
+                        voter ->
+                                own.matches(Objects.requireNonNull(voter.vote()).digest()))
+                == voters.size();
+        if (equal) {
+            actions.add(new Action.WarnOfVariation(lastSeal.mark()));
+            append(new Seal(openMark, own, build));
+        }
+        return equal;
+    }
+
+    private boolean hasVoted(Report voter) {
+        return voter.vote() != null && voter.vote().mark() == openMark;
     }
 
     private Wait stranded(List<Report> current) {

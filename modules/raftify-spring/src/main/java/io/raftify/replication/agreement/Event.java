@@ -67,8 +67,8 @@ public sealed interface Event {
     /** It is time for a routine comparison. */
     record ComparisonDue() implements Event {}
 
-    /** It is time for another attempt at whatever was given up. The shell sends this also while the log is idle. */
-    record RetryDue() implements Event {}
+    /** A monotonic clock, which began at 0 with this run of the member, shows that many milliseconds. The shell says so several times a second. */
+    record Tick(long now) implements Event {}
 
     /** A peer has performed {@link Action.RequestCopy}. */
     record CopyRequested(String peer, long atLeast) implements Event {}
@@ -85,6 +85,18 @@ public sealed interface Event {
     /** These are the voters. */
     record Voters(List<String> voters) implements Event {}
 
+    /** These are the members that do not vote. */
+    record Learners(List<String> learners) implements Event {}
+
+    /** The earlier runs of this member have shown no command after that one; {@link Agreement#NEVER} if nothing proves a limit. */
+    record ExposedEarlier(long command) implements Event {}
+
+    /**
+     * The disk has the promise of {@link Action.Withhold}, from this run or an earlier one. A member with an empty disk may have
+     * forgotten a promise, so it begins with {@link Agreement#NEVER}.
+     */
+    record Promised(long command) implements Event {}
+
     /** This member leads in that term. */
     record Elected(long term) implements Event {}
 
@@ -94,8 +106,8 @@ public sealed interface Event {
     /** This member is about to stop, or to be removed or demoted. With {@code false}, that has ended or was refused. */
     record Leaving(boolean leaving) implements Event {}
 
-    /** Commands have been refused, or the member has paused at a mark, for an election timeout. The shell waits longer each time, so that a slow copy or digest can still finish. */
-    record TimedOut() implements Event {}
+    /** The voter that {@link Action.HandOver} has named did not become the leader. */
+    record HandOverFailed(String voter) implements Event {}
 
     /** An operator accepts what this member computes up to that entry, even where the log contradicts it. */
     record Trusted(long through) implements Event {}

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param vote its digest at the open mark, if it has computed one
  * @param wantsSeal whether it waits for a seal after {@code sealedMark}
  * @param waitsFor null unless the member leads
+ * @param promise null unless the member has promised to show nothing more until the next seal
  */
 public record Report(
         String member,
@@ -29,7 +30,19 @@ public record Report(
         boolean wantsSeal,
         Claim claim,
         boolean leaving,
-        @Nullable Wait waitsFor) {
+        @Nullable Wait waitsFor,
+        Preparation preparation,
+        @Nullable Promise promise) {
+
+    /**
+     * How far a member is on the way to a switch.
+     *
+     * @param replays whether its build computes its state again from its snapshot and the log. A leader that says so accepts that in
+     *     place of a new snapshot
+     * @param kept the last mark whose sealed state it has had in a way that survives a restart
+     * @param rehearsal the mark that the leader waits for the next build to keep; 0 if it waits for none
+     */
+    public record Preparation(boolean replays, long kept, long rehearsal) {}
 
     /** A member's digest at a mark. */
     public record Vote(long mark, Digest digest) {}

@@ -118,14 +118,18 @@ public final class Deployment implements Referee, AutoCloseable {
                 watch,
                 new RunningCommand(shell, watch, state, exposure, divergence, distrusted),
                 new Departures(shell, watch, state, !distrusted.isEmpty(), watching::wake));
-        exposure.connect(watching::wake, this::obstacle, () -> {
-            String obstacle = obstacle();
-            return obstacle != null
-                    ? "The cause: " + obstacle
-                    : shell.waitsFor() == Wait.NOTHING
-                            ? "Retry, or ask the leader."
-                            : shell.waitsFor().message();
-        });
+        exposure.connect(
+                watching::wake,
+                this::obstacle,
+                () -> {
+                    String obstacle = obstacle();
+                    return obstacle != null
+                            ? "The cause: " + obstacle
+                            : shell.waitsFor() == Wait.NOTHING
+                                    ? "Retry, or ask the leader."
+                                    : shell.waitsFor().message();
+                },
+                state.exposureLimit()::admit);
         exposure.compareWith(shell.answers::areCompared);
         trustReplay(shell, 0);
         watching.wake();
@@ -225,8 +229,7 @@ public final class Deployment implements Referee, AutoCloseable {
         if (voter != null && shell.ledTerm() != 0) {
             log.info("This leader hands over to {}, which can continue with the state that counts", voter);
             if (!shell.member.handOverTo(voter)) {
-                shell.peers.couldNotLead(voter);
-                shell.post(() -> shell.step(new Event.TimedOut()));
+                shell.post(() -> shell.step(new Event.HandOverFailed(voter)));
             }
         }
         return Loop.DONE;
@@ -361,7 +364,7 @@ public final class Deployment implements Referee, AutoCloseable {
 
     @Override
     public boolean mayExpose(long command) {
-        return exposure.mayExpose(command);
+        return exposure.release(command);
     }
 
     @Override
@@ -575,6 +578,7 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public boolean holdsReadiness() {
         caughtUp = true;
+        watch().caughtUp();
         if (!wasReady && (isBesideEarlierRelease() || shell().ask(Agreement::isReady))) {
             wasReady = true;
         }

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,11 @@ public final class Exposure {
     private volatile Gate gate = Gate.OPEN;
     private final AtomicLong replacements = new AtomicLong();
     private volatile long lastCommand;
+
+    /** The last command that has had the state lock. The one in {@link #lastCommand} may still wait for that lock. */
+    private volatile long lastChange;
+
+    private volatile LongPredicate limit = command -> true;
     private volatile Runnable wake = () -> {};
     private volatile Supplier<@Nullable String> obstacle = () -> null;
     private volatile Supplier<String> cause = () -> "";
@@ -53,8 +59,10 @@ public final class Exposure {
      * @param wake is told that a query waits or has started
      * @param obstacle gives the reason why waiting is of no use, or null
      * @param cause says what the member waits for
+     * @param limit see {@link ExposureLimit#admit}
      */
-    void connect(Runnable wake, Supplier<@Nullable String> obstacle, Supplier<String> cause) {
+    void connect(Runnable wake, Supplier<@Nullable String> obstacle, Supplier<String> cause, LongPredicate limit) {
+        this.limit = limit;
         this.wake = wake;
         this.obstacle = obstacle;
         this.cause = cause;
@@ -85,6 +93,12 @@ public final class Exposure {
     void replaced(long command) {
         replacements.incrementAndGet();
         lastCommand = command;
+        lastChange = command;
+    }
+
+    /** The running command has got the state lock. */
+    public void changing() {
+        lastChange = lastCommand;
     }
 
     long lastCommand() {
@@ -94,6 +108,18 @@ public final class Exposure {
     /** Whether the outcome, the events and the effects of that command may leave the member. */
     public boolean mayExpose(long command) {
         return command <= gate.through;
+    }
+
+    /** The same, for a caller that then lets them out. The member first records that it has done so. */
+    public boolean release(long command) {
+        return mayExpose(command) && limit.test(command);
+    }
+
+    /** Like {@link #mayRead}, for a query that then reads. The caller must hold the state lock. */
+    public boolean releaseState(boolean current) {
+        // Without standbys, a weaker query may read a state that is not confirmed, and that never counts.
+        long command = lastChange;
+        return mayRead(current) && (!mayExpose(command) || limit.test(command));
     }
 
     /**
@@ -114,11 +140,15 @@ public final class Exposure {
      * Waits until what the caller has read of the state so far may leave the member.
      *
      * @param before the {@link #replacements} before the caller began to read
+     * @param source the command that the caller acts on, which is then {@linkplain #release released}
      * @return false if that takes too long, or if the state has been replaced since
      */
-    public boolean awaitCommandsSoFar(long before, Duration timeout) {
+    public boolean awaitCommandsSoFar(long before, long source, Duration timeout) {
         long command = lastCommand;
-        return await(() -> mayExpose(command), timeout) && replacements.get() == before;
+        // A state from a backup has commands of another log, whose indexes can be higher.
+        return await(() -> mayExpose(command), timeout)
+                && replacements.get() == before
+                && release(Math.min(source, command));
     }
 
     /**

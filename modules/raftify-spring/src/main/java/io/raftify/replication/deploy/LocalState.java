@@ -27,6 +27,11 @@ public interface LocalState {
      */
     Supplier<List<FieldPart>> capture(boolean confirmed);
 
+    ExposureLimit exposureLimit();
+
+    /** The names of the commands with these hash codes. */
+    Set<String> commandNames(Set<Integer> hashCodes);
+
     /** Runs a task that computes digests. */
     void hash(Runnable task);
 

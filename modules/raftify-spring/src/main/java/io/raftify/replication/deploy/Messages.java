@@ -3,6 +3,7 @@ package io.raftify.replication.deploy;
 import io.raftify.replication.agreement.Digest;
 import io.raftify.replication.agreement.Entry.Note;
 import io.raftify.replication.agreement.Entry.Seal;
+import io.raftify.replication.agreement.Promise;
 import io.raftify.replication.agreement.Report;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Summary;
@@ -103,6 +104,18 @@ final class Messages {
                 .setClaim(report.claim().name())
                 .setLeaving(report.leaving())
                 .setWaitsFor(report.waitsFor() == null ? "" : report.waitsFor().name());
+        sent.getPreparationBuilder()
+                .setReplays(report.preparation().replays())
+                .setKept(report.preparation().kept())
+                .setRehearsal(report.preparation().rehearsal());
+        Promise promise = report.promise();
+        if (promise != null) {
+            sent.getPromiseBuilder()
+                    .setCommand(promise.command())
+                    .setExposed(promise.exposed())
+                    .setRepeated(promise.repeated())
+                    .setOutcomes(promise.outcomes());
+        }
         Report.Vote vote = report.vote();
         return vote == null ? sent : sent.setVoteMark(vote.mark()).setVote(parts(vote.digest()));
     }
@@ -124,10 +137,24 @@ final class Messages {
                     sent.getWantsSeal(),
                     Report.Claim.valueOf(sent.getClaim()),
                     sent.getLeaving(),
-                    sent.getWaitsFor().isEmpty() ? null : Wait.valueOf(sent.getWaitsFor()));
+                    sent.getWaitsFor().isEmpty() ? null : Wait.valueOf(sent.getWaitsFor()),
+                    preparationOf(sent),
+                    sent.hasPromise() ? read(sent.getPromise()) : null);
         } catch (IllegalArgumentException unknown) {
             return null;
         }
+    }
+
+    /** A member of preview 6 does not rehearse. The last seal that it has read shows at least how far behind it is. */
+    private static Report.Preparation preparationOf(StandingReport sent) {
+        StandingReport.Preparation preparation = sent.getPreparation();
+        return sent.hasPreparation()
+                ? new Report.Preparation(preparation.getReplays(), preparation.getKept(), preparation.getRehearsal())
+                : new Report.Preparation(false, sent.getSealedMark(), 0);
+    }
+
+    private static Promise read(StandingReport.Promise sent) {
+        return new Promise(sent.getCommand(), sent.getExposed(), sent.getRepeated(), sent.getOutcomes());
     }
 
     private static DigestParts parts(Digest digest) {

@@ -31,9 +31,6 @@ final class Peers {
     private final long startedAt = System.nanoTime();
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
-    /** When a hand-over to a peer has last failed. */
-    private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
-
     /** What the rules were last told of each peer. Used between entries. */
     private final Map<String, Object> told = new HashMap<>();
 
@@ -56,17 +53,6 @@ final class Peers {
         heard.put(peer, new Heard(report, System.nanoTime()));
     }
 
-    /** The rules prefer another successor for a while. The state of that peer counts as before. */
-    void couldNotLead(String peer) {
-        failedAt.put(peer, System.nanoTime());
-    }
-
-    private StandingReport forRules(String peer, StandingReport report) {
-        Long failed = failedAt.get(peer);
-        boolean cannotLead = failed != null && System.nanoTime() - failed < SILENCE_NANOS;
-        return cannotLead ? report.toBuilder().setLeaving(true).build() : report;
-    }
-
     /** What the rules do not know yet. Called between entries. */
     List<Event> news() {
         List<Event> news = new ArrayList<>();
@@ -80,7 +66,7 @@ final class Peers {
         for (String peer : members) {
             Heard last = heard.get(peer);
             boolean silent = isSilent(peer);
-            Object now = silent ? new Event.Silent(peer) : last == null ? null : forRules(peer, last.report);
+            Object now = silent ? new Event.Silent(peer) : last == null ? null : last.report;
             if (now != null && !now.equals(told.put(peer, now))) {
                 Report report = now instanceof StandingReport sent ? Messages.read(peer, sent) : null;
                 news.add(report == null ? new Event.Silent(peer) : new Event.Heard(report));

@@ -108,13 +108,29 @@ record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, l
         long majority = ofMajority();
         if (majority != 0 && majority != deciding) {
             return "The switch from build " + name(deciding) + " to " + name(majority) + " waits until " + quorum()
-                    + " of " + votersOf(majority) + " are running and have the leader's state.";
+                    + " of " + votersOf(majority) + " are running and have the leader's state." + rehearsal(majority);
         }
         return "Build " + name(deciding) + " decides until " + quorum() + " voters run another. Deploy "
                 + name(deciding)
                 + " on " + others + ", or deploy the other build on "
                 + matching(report -> report.getBuild() == deciding)
                 + ". Until then, fewer members can continue its state.";
+    }
+
+    /** Names the voters that keep a rehearsal from ending; empty if there is no rehearsal. */
+    private String rehearsal(long next) {
+        long mark = reports.values().stream()
+                .mapToLong(report -> report.getPreparation().getRehearsal())
+                .max()
+                .orElse(0);
+        Set<String> late = matching(report -> report.getBuild() == next
+                && report.hasPreparation()
+                && report.getPreparation().getKept() < mark);
+        late.retainAll(voters);
+        return late.isEmpty()
+                ? ""
+                : " Commands continue with build " + name(deciding) + " until " + late
+                        + " can apply the log and write snapshots.";
     }
 
     private Set<String> matching(Predicate<StandingReport> test) {

@@ -98,7 +98,9 @@ public final class RunningCommand {
         return shell.company().earlierRelease()
                 || shell.company().alone()
                 || decider() == Agreement.NONE
-                || (!isOfOtherBuild() && shell.rules().standing() == Standing.CONFIRMED);
+                || (!isOfOtherBuild()
+                        && shell.rules().standing() == Standing.CONFIRMED
+                        && !shell.rules().mayBeOverruled(exposure.lastCommand()));
     }
 
     /** Whether a replay must repeat that outcome exactly, as for a note. An only voter has nobody to copy from, and tolerates more. */

@@ -116,7 +116,8 @@ final class Shell {
         this.mismatches = mismatches;
         this.wake = wake;
         this.handOver = handOver;
-        this.rules = new Agreement(member.self(), state.build());
+        this.rules = new Agreement(
+                member.self(), state.build(), member.electionTimeout().toMillis());
         this.peers = new Peers(member, mayStandBy);
         this.company = peers.company(state.build());
         this.reader = new LogReader(member, rules, hash);
@@ -124,6 +125,7 @@ final class Shell {
                 new OwnDigests(state, hash, this::company, () -> peers.hasSource(ask(Agreement::deciding)), mayStandBy);
         this.copier = new StateCopier(this, exposure);
         step(new Event.Loaded(Summary.INITIAL, StateDigest.UNCHANGED, StateDigest.UNCHANGED, false));
+        step(new Event.Promised(state.exposureLimit().open(member.storedIndex() == 0)));
     }
 
     // For any thread
@@ -249,6 +251,7 @@ final class Shell {
             digests.confirmed();
             doubted &= event instanceof Event.Loaded;
         }
+        copier.givesUp(rules.cannotCopy());
         Wait waited = wait;
         publish();
         actions.forEach(this::perform);
@@ -361,6 +364,7 @@ final class Shell {
         sealedMark = event.summary().lastSeal().mark();
         markedBy = event.summary().lastSeal().build();
         exposure.replaced(event.summary().lastCommand());
+        state.exposureLimit().replaced(event.summary().lastCommand());
         reader.replaced();
         copier.cancel();
         step(event);
@@ -392,6 +396,16 @@ final class Shell {
             handOver.accept(successor.voter());
         } else if (action instanceof Action.Warn warning) {
             warn(warning);
+        } else if (action instanceof Action.WarnOfVariation warning) {
+            warnOfVariation(warning.since());
+        } else if (action instanceof Action.Withhold promise) {
+            withhold(promise.command());
+        }
+    }
+
+    private void withhold(long command) {
+        if (state.exposureLimit().promise(command)) {
+            post(() -> step(new Event.Promised(command)));
         }
     }
 
@@ -402,8 +416,8 @@ final class Shell {
                 log.info("Build {} decides the commands after entry {}", Progress.name(seal.build()), seal.mark());
             }
             note.setSeal(Messages.write(seal));
-            // Data that was dropped must not come back. Beside another build, the members store copies for the switch.
-            if (rules.standing() == Standing.CONFIRMED && !state.discards() && !company.otherBuild()) {
+            // Data that was dropped must not come back.
+            if (rules.standing() == Standing.CONFIRMED && !state.discards()) {
                 note.getSealBuilder().getDigestBuilder().addAllUnconverted(digests.unconverted(rules.summary()));
             }
         } else if (content instanceof Entry.Mark mark) {
@@ -435,15 +449,20 @@ final class Shell {
         long load = loads;
         long lastCommand = exposure.lastCommand();
         Supplier<StateDigest> captured = digests.capture(rules.standing() == Standing.CONFIRMED);
-        state.hash(() -> {
-            StateDigest digest = captured.get();
-            post(() -> {
-                if (load == loads) {
-                    digests.captured(mark, lastCommand, digest);
-                    step(new Event.Captured(mark, digest));
-                }
-            });
-        });
+        var unused = CompletableFuture.supplyAsync(captured, state::hash)
+                .whenComplete((digest, failure) -> post(() -> {
+                    if (load != loads) {
+                        return;
+                    }
+                    if (failure == null) {
+                        digests.captured(mark, lastCommand, digest);
+                        step(new Event.Captured(mark, digest));
+                    } else if (!isStopped()) {
+                        // The member would wait for this digest forever, and so would every seal that it has to write.
+                        log.error("The digest at entry {} has failed, so this member copies its state", mark, failure);
+                        fail(Cause.OWN_BUILD, "the digest of its state has failed, as its log shows");
+                    }
+                }));
     }
 
     void copyRequested(String peer, long atLeast, Consumer<Boolean> answer) {
@@ -471,6 +490,24 @@ final class Shell {
                             + warning.since() + " may have changed. Check that data, then restart this member.";
             log.warn("{}", takenOver);
         }
+    }
+
+    private void warnOfVariation(long since) {
+        Set<Integer> varied = new TreeSet<>();
+        Set<Integer> ran = new TreeSet<>();
+        for (StandingReport report : peers.reports().values()) {
+            if (report.hasVote()) {
+                Mismatch mismatch = digests.mismatch(StateDigest.of(report.getVote()));
+                varied.addAll(mismatch.getOtherOutcomeList());
+                ran.addAll(mismatch.getRanList());
+            }
+        }
+        Set<String> names = state.commandNames(varied.isEmpty() ? ran : varied);
+        takenOver =
+                "A result of " + (names.isEmpty() ? "a command" : String.join(" or ", names)) + " after entry " + since
+                        + " differs from the one that its caller has received. All voters have the same state, so they continue, but a retry"
+                        + " of that call can get another result. Make the command deterministic, then restart this member.";
+        log.warn("{}", takenOver);
     }
 
     // Snapshots

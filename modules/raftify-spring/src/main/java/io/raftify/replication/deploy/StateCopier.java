@@ -2,6 +2,7 @@ package io.raftify.replication.deploy;
 
 import io.raftify.node.Standby;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Digest;
 import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
@@ -60,6 +61,9 @@ final class StateCopier {
 
     private volatile boolean standsBy;
 
+    /** See {@link Agreement#cannotCopy}. */
+    private volatile boolean hasGivenUp;
+
     /** Why this build cannot hold the state that counts; null if it can. */
     private volatile @Nullable String unfit;
 
@@ -81,7 +85,7 @@ final class StateCopier {
         this.exposure = exposure;
     }
 
-    /** Called between entries, like the next four methods. */
+    /** Called between entries, like the next five methods. */
     void stopped(Cause cause, String reason) {
         stop = new Stop(cause, reason);
         lastSourceAt = System.nanoTime();
@@ -105,6 +109,10 @@ final class StateCopier {
         unfit = null;
         failure = null;
         standsBy &= copy;
+    }
+
+    void givesUp(boolean givesUp) {
+        hasGivenUp = givesUp;
     }
 
     /** This member's build decides, and the member has the state. */
@@ -142,7 +150,7 @@ final class StateCopier {
 
     Standby.Mode mode() {
         Stop now = stop;
-        if (now == null || !mayCopy() || now.cause == Cause.UNREADABLE_SNAPSHOT || isStranded()) {
+        if (now == null || !mayCopy() || now.cause == Cause.UNREADABLE_SNAPSHOT || isStranded() || hasGivenUp) {
             return Standby.Mode.OFF;
         }
         return unfit != null ? Standby.Mode.FORWARDING : Standby.Mode.COPYING;
@@ -173,6 +181,10 @@ final class StateCopier {
         if (isStranded()) {
             Wait wait = shell.waitsFor() == Wait.DECIDING_BUILD ? Wait.DECIDING_BUILD : Wait.STATE;
             return "no running member has the state that counts. " + wait.message();
+        }
+        if (hasGivenUp) {
+            return "no copy of a peer's state has the digest that the peers have computed for it. Check that its state survives a"
+                    + " snapshot, and that a StreamedState's digest() depends only on that state. Then restart this member.";
         }
         if (unreadable != null && now.cause == Cause.UNREADABLE_SNAPSHOT) {
             return "it is parked, because its build cannot hold the state. Deploy the deciding build on it, or declare the"
@@ -254,7 +266,7 @@ final class StateCopier {
         if (now - notBefore < 0) {
             return false;
         }
-        if (now - routineAt >= 0 || shell.waitsFor() != Wait.NOTHING) {
+        if (now - routineAt >= 0 || shell.waitsFor() != Wait.NOTHING || shell.ask(Agreement::isRehearsing)) {
             return true;
         }
         boolean awaited = exposure.isAwaited() || shell.member.isAwaited() || !standsBy;

@@ -6,8 +6,8 @@ import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.wire.StandingReport;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class Watch {
 
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-
     /** Routine comparisons are at least this far apart, however fast the log grows. */
     private static final long COMPARISON_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -27,11 +24,13 @@ final class Watch {
     private final Shell shell;
     private final LocalState state;
     private final Exposure exposure;
+    private final long startedAt = System.nanoTime();
 
     // Set by any thread.
 
     private volatile boolean comparisonDue;
     private volatile boolean snapshotDue;
+    private volatile boolean caughtUp;
     private volatile long leavingUntil = System.nanoTime();
     private volatile long waitingSince = System.nanoTime();
 
@@ -40,19 +39,13 @@ final class Watch {
     private long electedTerm;
     private Event.@Nullable Runs runs;
     private Set<String> voters = Set.of();
+    private Set<String> learners = Set.of();
+    private long exposedEarlier = Agreement.NEVER;
     private boolean leaving;
     private Wait waited = Wait.LEADER;
     private long comparedAt = System.nanoTime();
-    private long retriedAt = System.nanoTime();
     private long lastCommand;
     private long idleSince = System.nanoTime();
-
-    /** The mark at which this member pauses, or why it refuses commands; null if it does neither. */
-    private @Nullable Object stalledOn;
-
-    private long stalledSince;
-    private long timedOutAt = System.nanoTime();
-    private long patience;
     private StandingReport announced = StandingReport.getDefaultInstance();
 
     Watch(Shell shell, LocalState state, Exposure exposure) {
@@ -68,6 +61,11 @@ final class Watch {
 
     void snapshotDue() {
         snapshotDue = true;
+    }
+
+    /** The member has applied all that was committed before this run began. */
+    void caughtUp() {
+        caughtUp = true;
     }
 
     /** A later call never shortens the departure. */
@@ -113,16 +111,17 @@ final class Watch {
 
     void look() {
         long now = System.nanoTime();
+        shell.step(new Event.Tick(TimeUnit.NANOSECONDS.toMillis(now - startedAt)));
         shell.runPosted();
         describeMember();
         describeCluster();
+        describeExposure();
         if (leaving != isLeaving()) {
             leaving = !leaving;
             shell.step(new Event.Leaving(leaving));
         }
         passOnWishes(now);
         shell.checkStore(now);
-        checkStall(now);
         if (lastCommand != exposure.lastCommand()) {
             lastCommand = exposure.lastCommand();
             idleSince = now;
@@ -139,8 +138,16 @@ final class Watch {
     private void describeCluster() {
         Peers.Company company = shell.peers.company(state.build());
         shell.inCompany(company);
-        if (!voters.equals(shell.member.voters())) {
-            voters = Set.copyOf(shell.member.voters());
+        Set<String> currentVoters = shell.member.voters();
+        Set<String> currentLearners = new TreeSet<>(shell.member.peers());
+        currentLearners.add(shell.member.self());
+        currentLearners.removeAll(currentVoters);
+        if (!learners.equals(currentLearners)) {
+            learners = currentLearners;
+            shell.step(new Event.Learners(List.copyOf(learners)));
+        }
+        if (!voters.equals(currentVoters)) {
+            voters = Set.copyOf(currentVoters);
             shell.step(new Event.Voters(voters.stream().sorted().toList()));
         }
         hearPeers();
@@ -149,6 +156,18 @@ final class Watch {
             shell.lead(term);
             shell.peers.repeatSilence();
             hearPeers();
+        }
+    }
+
+    private void describeExposure() {
+        ExposureLimit limit = state.exposureLimit();
+        if (caughtUp) {
+            limit.maintain(shell.member.peers(), shell.rules().lastCommand());
+        }
+        long earlier = limit.ofEarlierRuns(shell.member.peers());
+        if (earlier != exposedEarlier) {
+            exposedEarlier = earlier;
+            shell.step(new Event.ExposedEarlier(earlier));
         }
     }
 
@@ -179,31 +198,6 @@ final class Watch {
         }
     }
 
-    /** Each timeout doubles the patience, so that a slow copy or digest can finish at a later attempt. */
-    private void checkStall(long now) {
-        Agreement rules = shell.rules();
-        boolean refuses = shell.ledTerm() != 0 && !shell.takesCommands();
-        Object on = refuses ? shell.waitsFor() : null;
-        if (rules.next() == Agreement.Next.LOOK_AHEAD) {
-            on = rules.report().index();
-        }
-        if (!Objects.equals(on, stalledOn)) {
-            stalledOn = on;
-            stalledSince = now;
-        }
-        if (patience == 0 || (on == null && now - timedOutAt > LONGEST_PATIENCE_NANOS)) {
-            patience = shell.member.electionTimeout().toNanos();
-        }
-        if (on != null && now - stalledSince > patience) {
-            stalledSince = timedOutAt = retriedAt = now;
-            patience = Math.min(2 * patience, LONGEST_PATIENCE_NANOS);
-            shell.step(new Event.TimedOut());
-        } else if (now - retriedAt > RETRY_NANOS) {
-            retriedAt = now;
-            shell.step(new Event.RetryDue());
-        }
-    }
-
     /** Whether the peers should hear from this member now, and not only within a second. Called by one thread. */
     boolean hasNews() {
         StandingReport report = shell.report();
@@ -212,6 +206,7 @@ final class Watch {
                 && report.getStanding().equals(Standing.CONFIRMED.name())
                 && !report.getWantsSeal()) {
             // Nobody waits to hear that a routine comparison has ended.
+            news.getPreparationBuilder().clearKept();
             news.clearSealedMark().setVoteMark(Math.max(report.getVoteMark(), announced.getVoteMark()));
         }
         StandingReport before = announced;

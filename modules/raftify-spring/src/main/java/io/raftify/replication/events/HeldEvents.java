@@ -32,7 +32,10 @@ public final class HeldEvents {
     /** Called on the apply thread, before the next command. */
     public synchronized void applied(long index, List<Object> published, RunningCommand.Events fate) {
         release();
-        if (fate == RunningCommand.Events.DELIVER && held.isEmpty()) {
+        // Without standbys, the events of a command that is not confirmed are delivered too.
+        boolean delivers = fate == RunningCommand.Events.DELIVER
+                && (published.isEmpty() || !exposure.mayExpose(index) || exposure.release(index));
+        if (delivers && held.isEmpty()) {
             target.applied(index, published);
         } else if ((fate == RunningCommand.Events.DROP && !published.isEmpty())
                 || events + published.size() > EventQueue.CAPACITY) {
@@ -49,12 +52,16 @@ public final class HeldEvents {
 
     /** Passes on what may leave the member. Returns whether events still wait. */
     public synchronized boolean release() {
-        while (!held.isEmpty() && exposure.mayExpose(held.element().index)) {
+        while (!held.isEmpty() && mayLeave(held.element())) {
             Held next = held.remove();
             events -= next.events.size();
             target.applied(next.index, next.events);
         }
         return events > 0;
+    }
+
+    private boolean mayLeave(Held command) {
+        return command.events.isEmpty() ? exposure.mayExpose(command.index) : exposure.release(command.index);
     }
 
     /** The state is about to be replaced, so nothing will confirm the events that wait. */

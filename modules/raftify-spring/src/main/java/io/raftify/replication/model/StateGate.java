@@ -87,6 +87,7 @@ public final class StateGate implements StateAccess {
     public <T, E extends Throwable> T alone(CommandContext command, Work<T, E> work) throws E {
         return alone(() -> {
             context = command;
+            exposure.changing();
             try {
                 return work.run();
             } finally {

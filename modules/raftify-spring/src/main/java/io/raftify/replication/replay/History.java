@@ -9,6 +9,7 @@ import io.raftify.replication.admission.KeyOrderCheck;
 import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
+import io.raftify.replication.deploy.ExposureLimit;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.divergence.DigestSampler;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -59,8 +61,10 @@ public final class History {
     /** The commands of raftify's own library beans. Only a format level changes their effect. */
     private final Set<String> ownCommands;
 
+    private final Set<String> commands;
     private final DigestSampler sampler;
     private final StateCopies copies;
+    private final ExposureProof proof;
     private final CpuBudget copying = new CpuBudget();
     private final CommandRate rate = new CommandRate();
     private long copiedIndex;
@@ -105,6 +109,7 @@ public final class History {
         this.digests = digests;
         this.checkpoints = checkpoints;
         this.copies = new StateCopies(state, gate, dataLoss, digests);
+        this.proof = new ExposureProof(settings.directory(), ExposureProof.currentBoot(), this::writeRecord);
         long fingerprint = CodeFingerprint.of(
                 beans.stream().<Class<?>>map(ReplicatedBean::type).toList());
         this.code = new CodeVersion(fingerprint, digests.forms());
@@ -115,6 +120,10 @@ public final class History {
                 .flatMap(bean -> bean.commands().values().stream())
                 .map(ReplicatedMethod::command)
                 .filter(command -> command.startsWith("raftify."))
+                .collect(Collectors.toUnmodifiableSet());
+        this.commands = beans.stream()
+                .flatMap(bean -> bean.commands().values().stream())
+                .map(ReplicatedMethod::command)
                 .collect(Collectors.toUnmodifiableSet());
         this.sampler = new DigestSampler(checkpoints, this::withoutUnusedNewFields, this::recordDigests);
     }
@@ -152,6 +161,28 @@ public final class History {
         return Optional.ofNullable(record);
     }
 
+    /** The names of the commands with these hash codes, in alphabetical order. Callable from any thread. */
+    public Set<String> commandNames(Set<Integer> hashCodes) {
+        return commands.stream()
+                .filter(command -> hashCodes.contains(command.hashCode()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public ExposureLimit exposureLimit() {
+        return proof;
+    }
+
+    private long writeRecord() {
+        ReplayRecord open = record;
+        return open == null ? 0 : open.flushNow();
+    }
+
+    /** The member has stopped. */
+    public void close() {
+        record().ifPresent(ReplayRecord::close);
+        proof.close();
+    }
+
     /** Called before a command touches the state. */
     public void applying(CommittedCommand command) {
         shared.fix();
@@ -176,7 +207,7 @@ public final class History {
     private void open(Path directory, CommittedCommand first) {
         try {
             CodeVersion version = version();
-            ReplayRecord opened = new ReplayRecord(directory, version);
+            ReplayRecord opened = new ReplayRecord(directory, version, proof::recordEnds);
             ReplayCheck replay = new ReplayCheck(opened, first.index(), version, digests, copies, settings.discard());
             if (replay.lastIndex() >= first.index()) {
                 check = replay;
@@ -225,6 +256,7 @@ public final class History {
                 endReplay();
             }
             if (command.index() <= replay.lastIndex()) {
+                proof.settled(command.index());
                 checkpoints.skip(command.index());
                 return recordedBy != 0
                         && deployments.test(deployment -> deployment.command().decider() == recordedBy);
@@ -235,6 +267,7 @@ public final class History {
         if (open != null) {
             open.add(command, outcome);
         }
+        proof.settled(command.index());
         checkpoints.applied(command.index(), this::recordDigests);
         // At a high rate, batches fill and checkpoints follow each other within moments.
         if (!rate.isHighAt(command.time()) && counts) {
@@ -347,7 +380,7 @@ public final class History {
     private static <T> T orElse(Supplier<T> work, T instead) {
         try {
             return work.get();
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError failure) {
+        } catch (RuntimeException | Error failure) {
             log.warn(
                     "A digest of the replicated state failed, so this comparison with the other members is skipped",
                     failure);

@@ -9,6 +9,7 @@ import io.raftify.replication.wire.CommandOutcome;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +43,16 @@ public final class ReplayRecord implements AutoCloseable {
     private static final int BATCH_BYTES = 32_768;
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /**
+     * How far the files of a record reach.
+     *
+     * @param ofEarlierRelease the last command in a file that does not prove what has left the member; {@code Long.MAX_VALUE} if a file
+     *     cannot be read
+     */
+    record Extent(long last, long ofEarlierRelease) {}
+
     private final Path directory;
+    private final LongConsumer beforeClear;
     private final CodeVersion version;
     private final CpuBudget writes = new CpuBudget();
     private final ByteBuffer batch;
@@ -54,6 +66,9 @@ public final class ReplayRecord implements AutoCloseable {
     private long number;
     private long fileBytes;
     private long lastIndex;
+    /** The last log index that the operating system has been given. */
+    private long written;
+
     private long retryAt = System.nanoTime();
     private boolean unsynced;
 
@@ -61,11 +76,18 @@ public final class ReplayRecord implements AutoCloseable {
     private volatile long unfinished;
 
     private volatile boolean failing;
+    private boolean ended;
     private boolean closed;
 
     /** Opens the record. Nothing is created before the first write. */
     public ReplayRecord(Path directory, CodeVersion version) throws IOException {
+        this(directory, version, last -> {});
+    }
+
+    /** @param beforeClear is told the last command of a record that is about to be deleted */
+    ReplayRecord(Path directory, CodeVersion version, LongConsumer beforeClear) throws IOException {
         this.directory = directory;
+        this.beforeClear = beforeClear;
         this.version = version;
         this.batch = ByteBuffer.allocate(2 * BATCH_BYTES + version.fields().size() * Long.BYTES);
         if (Files.isDirectory(directory)) {
@@ -74,6 +96,26 @@ public final class ReplayRecord implements AutoCloseable {
                     load(file);
                 }
             }
+        }
+    }
+
+    static Extent extentOf(Path directory) {
+        long last = 0;
+        long ofEarlierRelease = 0;
+        try (Stream<Path> all = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            for (Path file : all.toList()) {
+                if (DataLayout.REPLAY_FILE
+                        .matcher(file.getFileName().toString())
+                        .matches()) {
+                    Segment segment = Segment.read(file);
+                    last = Math.max(last, segment.lastIndex());
+                    ofEarlierRelease = Math.max(ofEarlierRelease, segment.prompt() ? 0 : segment.lastIndex());
+                }
+            }
+            return new Extent(last, ofEarlierRelease);
+        } catch (IOException | UncheckedIOException unreadable) {
+            log.debug("The replay record in {} is not read", directory, unreadable);
+            return new Extent(last, Long.MAX_VALUE);
         }
     }
 
@@ -88,6 +130,7 @@ public final class ReplayRecord implements AutoCloseable {
             }
             files.put(Long.parseLong(name.substring(0, name.indexOf('.'))), segment.lastIndex());
             number = files.lastKey();
+            written = Math.max(written, segment.lastIndex());
         } else if (name.equals(DataLayout.REPLAY_UNFINISHED)) {
             String index = Files.readString(file, StandardCharsets.ISO_8859_1);
             unfinished = index.matches("[0-9]{1,18}") ? Long.parseLong(index) : -1;
@@ -121,13 +164,13 @@ public final class ReplayRecord implements AutoCloseable {
 
     /** Records that this member has answered nothing from that command on, unless the command has just ended. */
     synchronized void addUnfinished(long index) {
-        if (closed || index <= lastIndex || isUnfinished(index)) {
+        if (ended || index <= lastIndex || isUnfinished(index)) {
             return;
         }
         flush();
         unfinished = index;
         try {
-            createDirectory();
+            createDirectory(directory);
             Files.writeString(directory.resolve(DataLayout.REPLAY_UNFINISHED), Long.toString(index));
         } catch (IOException failure) {
             failed(failure);
@@ -147,6 +190,10 @@ public final class ReplayRecord implements AutoCloseable {
 
     /** Buffers an outcome. */
     public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
+        if (batch.position() >= BATCH_BYTES) {
+            // Only a record that has ended stays full.
+            return;
+        }
         forgetUnfinished();
         OutcomeHash.all(command, outcome).forEach(hash -> Segment.put(hash, batch));
         lastIndex = command.index();
@@ -164,6 +211,9 @@ public final class ReplayRecord implements AutoCloseable {
 
     /** Records the digests of the state after an entry. */
     public synchronized void add(long index, Map<String, byte[]> digests) {
+        if (ended) {
+            return;
+        }
         Segment.put(
                 index,
                 version.fields().stream()
@@ -176,13 +226,13 @@ public final class ReplayRecord implements AutoCloseable {
 
     /** Replaces the copy of the state. It is overwritten in place: a torn copy fails its checksum. */
     public synchronized void add(RecordedState state) {
-        if (closed) {
+        if (ended) {
             return;
         }
         try (OutputStream file = Channels.newOutputStream(Files.newByteChannel(
                 directory.resolve(DataLayout.REPLAY_STATE),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                permissions("rw-------")))) {
+                permissions(directory, "rw-------")))) {
             file.write(state.toBytes());
         } catch (IOException failure) {
             log.debug("The state was not copied to {}; a replay that needs the copy will park", directory, failure);
@@ -193,8 +243,20 @@ public final class ReplayRecord implements AutoCloseable {
         return RecordedState.read(directory.resolve(DataLayout.REPLAY_STATE));
     }
 
-    /** Hands the buffered outcomes to the operating system. */
+    /** Hands the buffered outcomes to the operating system, unless the record has ended. */
     public synchronized void flush() {
+        if (!ended) {
+            write();
+        }
+    }
+
+    /** The same, even after the end, because an outcome is about to leave the member. Returns the last log index in the files. */
+    synchronized long flushNow() {
+        write();
+        return written;
+    }
+
+    private void write() {
         int length = batch.position();
         batch.clear();
         if (length == 0 || closed || System.nanoTime() - retryAt < 0) {
@@ -204,6 +266,7 @@ public final class ReplayRecord implements AutoCloseable {
             byte[] frame = Segment.frame(batch.array(), length);
             (out != null && fileBytes < Segment.FULL_BYTES ? out : nextFile()).write(frame);
             files.put(number, lastIndex);
+            written = Math.max(written, lastIndex);
             fileBytes += frame.length;
             unsynced = true;
             failing = false;
@@ -224,27 +287,32 @@ public final class ReplayRecord implements AutoCloseable {
         closeFile();
     }
 
-    private void createDirectory() throws IOException {
+    private static void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             // Without its parents: a data directory that was deleted must stay deleted.
-            Files.createDirectory(directory, permissions("rwx------"));
+            Files.createDirectory(directory, permissions(directory, "rwx------"));
         }
+    }
+
+    /** Creates a file that only the owner can read, and the directory of the record if that is missing. */
+    static Path createFile(Path file) throws IOException {
+        Path directory = Objects.requireNonNull(file.getParent());
+        createDirectory(directory);
+        return Files.createFile(file, permissions(directory, "rw-------"));
     }
 
     private FileOutputStream nextFile() throws IOException {
         closeFile();
-        createDirectory();
-        Path file = Files.createFile(file(++number), permissions("rw-------"));
+        Path file = createFile(file(++number));
         files.put(number, lastIndex);
         FileOutputStream opened = new FileOutputStream(file.toFile());
         out = opened;
-        byte[] header = version.toBytes();
-        opened.write(Segment.frame(header, header.length));
+        opened.write(Segment.header(version));
         fileBytes = 0;
         return opened;
     }
 
-    private FileAttribute<?>[] permissions(String mode) {
+    private static FileAttribute<?>[] permissions(Path directory, String mode) {
         return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
                 : new FileAttribute<?>[0];
@@ -296,6 +364,8 @@ public final class ReplayRecord implements AutoCloseable {
 
     /** Deletes everything recorded so far. */
     public synchronized void clear() {
+        beforeClear.accept(written);
+        written = 0;
         batch.clear();
         closeFile();
         forgetUnfinished();
@@ -314,9 +384,15 @@ public final class ReplayRecord implements AutoCloseable {
         out = null;
     }
 
+    /** From now on, a command is only written if it leaves the member. The next version treats the others as new. */
+    public synchronized void end() {
+        flush();
+        ended = true;
+    }
+
     @Override
     public synchronized void close() {
-        flush();
+        end();
         closeFile();
         closed = true;
     }

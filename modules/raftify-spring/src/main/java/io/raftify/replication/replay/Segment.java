@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -19,8 +20,14 @@ import java.util.zip.CRC32C;
  *
  * @param digests by log index, in the order of the version's fields; 0 where a field has none
  * @param complete whether the file was readable to its end
+ * @param prompt whether each command was written before anything of it left the member, which preview 6 and earlier did not do
  */
-record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Long, long[]> digests, boolean complete) {
+record Segment(
+        CodeVersion version,
+        List<OutcomeHash> outcomes,
+        NavigableMap<Long, long[]> digests,
+        boolean complete,
+        boolean prompt) {
 
     /** A file is closed once it has this size. */
     static final int FULL_BYTES = 1 << 20;
@@ -28,6 +35,16 @@ record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Lon
     private static final int MAX_READ_BYTES = 16 << 20;
     private static final byte OUTCOME = 'O';
     private static final byte DIGESTS = 'D';
+
+    /** Follows the version in the first payload, where earlier releases ignore it. */
+    private static final byte PROMPT = 'P';
+
+    static byte[] header(CodeVersion version) {
+        byte[] described = version.toBytes();
+        byte[] payload = Arrays.copyOf(described, described.length + 1);
+        payload[described.length] = PROMPT;
+        return frame(payload, payload.length);
+    }
 
     long lastIndex() {
         return Math.max(
@@ -70,8 +87,11 @@ record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Lon
         CodeVersion version = new CodeVersion(0, List.of());
         List<OutcomeHash> outcomes = new ArrayList<>();
         NavigableMap<Long, long[]> digests = new TreeMap<>();
+        boolean prompt = false;
         try {
-            version = CodeVersion.parse(payload(file));
+            byte[] header = payload(file);
+            version = CodeVersion.parse(header);
+            prompt = header.length > version.toBytes().length;
             while (file.hasRemaining()) {
                 ByteBuffer payload = ByteBuffer.wrap(payload(file));
                 while (payload.hasRemaining()) {
@@ -89,9 +109,9 @@ record Segment(CodeVersion version, List<OutcomeHash> outcomes, NavigableMap<Lon
                     }
                 }
             }
-            return new Segment(version, outcomes, digests, true);
+            return new Segment(version, outcomes, digests, true, prompt);
         } catch (IOException | BufferUnderflowException damaged) {
-            return new Segment(version, outcomes, digests, false);
+            return new Segment(version, outcomes, digests, false, prompt);
         }
     }
 

@@ -152,7 +152,7 @@ final class EffectLane {
         void start(long term, boolean onDisk) {
             // During a deployment, the command that has scheduled this effect may still wait for a seal.
             Duration patience = System.nanoTime() - pausedUntil < 0 ? Duration.ZERO : SEAL_WAIT;
-            if (!exposure.awaitCommandsSoFar(replacements, patience)) {
+            if (!exposure.awaitCommandsSoFar(replacements, row.index(), patience)) {
                 pausedUntil = System.nanoTime() + OUTAGE_PAUSE_NANOS;
                 releaseAfter(CompletableFuture.completedFuture(null), row.key());
                 return;

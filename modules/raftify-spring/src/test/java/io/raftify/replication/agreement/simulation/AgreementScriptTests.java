@@ -358,15 +358,18 @@ class AgreementScriptTests {
         cluster.perform(Kind.REDEPLOY, 2, 1);
         cluster.commit(Call.VOID);
 
-        cluster.perform(Kind.ANNOUNCE, 2);
+        cluster.workUntil(() -> cluster.waitsFor(0) == Wait.SWITCH);
         cluster.settleWithout(2);
         assertThat(cluster.waitsFor(0)).isEqualTo(Wait.SWITCH);
 
-        cluster.perform(Kind.TIME_OUT, 0);
+        cluster.member(0).passTime(2 * Member.ELECTION_TIMEOUT);
 
         assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
 
-        cluster.perform(Kind.TRY_AGAIN, 0);
+        cluster.member(0).passTime(17 * Member.ELECTION_TIMEOUT);
+        assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(80);
+
+        cluster.member(0).passTime(Member.ELECTION_TIMEOUT);
         cluster.settle();
 
         assertThat(cluster.resolve(1, cluster.call(Call.RESULT))).isEqualTo(88);
@@ -551,7 +554,7 @@ class AgreementScriptTests {
 
     @Test
     void memberThatCannotReadItsSnapshotDoesNotRelyOnAReplacedBuild() {
-        Agreement rules = new Agreement("n1", Z.id());
+        Agreement rules = new Agreement("n1", Z.id(), Member.ELECTION_TIMEOUT);
         rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), null, false));
         rules.step(new Event.Voters(List.of("n0", "n1", "n2")));
         rules.step(new Event.Heard(new Report(
@@ -568,7 +571,9 @@ class AgreementScriptTests {
                 false,
                 Report.Claim.NONE,
                 false,
-                Wait.DECIDING_BUILD)));
+                Wait.DECIDING_BUILD,
+                new Report.Preparation(false, 0, 0),
+                null)));
 
         assertThat(rules.canContinueWithout(List.of("n1"))).isFalse();
     }
@@ -646,7 +651,7 @@ class AgreementScriptTests {
 
     @Test
     void stateOfAnEarlierReleaseThatLacksDataNeedsASealBeforeCommands() {
-        Agreement rules = new Agreement("n1", X.id());
+        Agreement rules = new Agreement("n1", X.id(), Member.ELECTION_TIMEOUT);
         rules.step(
                 new Event.Loaded(Summary.INITIAL, State.INITIAL.tamper(0, 1).digest(), State.INITIAL.digest(), false));
         rules.step(new Event.Voters(List.of("n1")));
@@ -681,7 +686,7 @@ class AgreementScriptTests {
         assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
 
         rules.step(new Event.SnapshotDue());
-        rules.step(new Event.TimedOut());
+        timeOut(rules);
         assertThat(rules.next()).isEqualTo(Agreement.Next.LOOK_AHEAD);
 
         rules.step(new Event.Foreseen(new Entry(4, 1, new Entry.Seal(2, digest, Y.id()), null)));
@@ -695,7 +700,7 @@ class AgreementScriptTests {
         rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, false, false));
         rules.step(new Event.SnapshotDue());
         rules.step(new Event.Elected(2));
-        rules.step(new Event.TimedOut());
+        timeOut(rules);
 
         assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
     }
@@ -789,11 +794,11 @@ class AgreementScriptTests {
         leader.step(new Event.Voters(List.of("n0", "n1", "n2")));
         leader.step(new Event.Elected(1));
         leader.step(applied(20_000, X.id(), null));
-        leader.step(new Event.Heard(confirmedWithY("n0", 20_000)));
+        leader.step(new Event.Heard(confirmedWithY("n0", 20_003)));
         leader.step(new Event.Heard(confirmedWithY("n2", 4_000)));
         assertThat(leader.mayTakeCommands()).isTrue();
 
-        leader.step(new Event.Heard(confirmedWithY("n2", 19_900)));
+        leader.step(new Event.Heard(confirmedWithY("n2", 20_003)));
         assertThat(leader.waitsFor()).isEqualTo(Wait.SWITCH);
     }
 
@@ -845,6 +850,8 @@ class AgreementScriptTests {
                 false,
                 Report.Claim.NONE,
                 false,
+                null,
+                new Report.Preparation(false, 0, 0),
                 null)));
         leader.step(new Event.Deposed());
 
@@ -852,6 +859,12 @@ class AgreementScriptTests {
         assertThat(leader.canContinueWithout(List.of("n1"))).isFalse();
     }
 
+    private static void timeOut(Agreement rules) {
+        rules.step(new Event.Tick(0));
+        rules.step(new Event.Tick(Member.HOUR));
+    }
+
+    /** The member has just matched a seal, whose mark is the entry before. */
     private static Report confirmedWithY(String member, long index) {
         return new Report(
                 member,
@@ -867,12 +880,14 @@ class AgreementScriptTests {
                 false,
                 Report.Claim.NONE,
                 false,
+                null,
+                new Report.Preparation(true, index - 1, 0),
                 null);
     }
 
     /** One of three voters, which has restarted with Y. It had answered X's first command, and Y has now run the second too. */
     private static Agreement mended(String member, boolean hungInSecondCommand) {
-        Agreement rules = new Agreement(member, Y.id());
+        Agreement rules = new Agreement(member, Y.id(), Member.ELECTION_TIMEOUT);
         rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), State.INITIAL.digest(), false));
         rules.step(new Event.Voters(List.of("n0", "n1", "n2")));
         rules.step(applied(1, X.id(), null));
@@ -886,7 +901,7 @@ class AgreementScriptTests {
 
     /** The rules of a member with build X and the initial state, without a cluster around them. */
     private static Agreement started() {
-        Agreement rules = new Agreement("n1", X.id());
+        Agreement rules = new Agreement("n1", X.id(), Member.ELECTION_TIMEOUT);
         rules.step(new Event.Loaded(Summary.INITIAL, State.INITIAL.digest(), State.INITIAL.digest(), false));
         return rules;
     }

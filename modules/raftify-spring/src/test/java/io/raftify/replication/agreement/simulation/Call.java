@@ -19,7 +19,9 @@ enum Call {
     /** The result and the state depend on a hidden input, such as a clock or a setting that is not part of the build. */
     INPUT_RESULT,
     /** The state depends on a hidden input, and there is no result. */
-    INPUT_VOID;
+    INPUT_VOID,
+    /** The result differs in every process, but the state does not, as with a clock reading that is only returned. */
+    VARYING_RESULT;
 
     private static final List<Call> ALL = List.of(values());
 

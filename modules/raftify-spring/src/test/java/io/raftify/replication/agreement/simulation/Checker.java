@@ -75,6 +75,9 @@ final class Checker {
     /** Whether there has been a hidden input or a change outside a command. */
     private boolean disturbed;
 
+    /** Whether a member has lost its disk or the end of its replay record, or an operator has deleted that record. */
+    private boolean lostEvidence;
+
     Checker(Cluster cluster) {
         this.cluster = cluster;
         Arrays.setAll(observed, number -> new Observed());
@@ -86,6 +89,10 @@ final class Checker {
 
     boolean wasDisturbed() {
         return disturbed;
+    }
+
+    boolean hasLostEvidence() {
+        return lostEvidence;
     }
 
     // What happens to the members
@@ -132,13 +139,16 @@ final class Checker {
 
     void trusted(Member member) {
         of(member).trusted = true;
+        lostEvidence = true;
     }
 
     void losesDisk(Member member) {
         wiped |= member.bit();
+        lostEvidence = true;
     }
 
     void losesRecord(Member member, int command) {
+        lostEvidence = true;
         of(member).lostRecord = Math.max(of(member).lostRecord, command);
     }
 
@@ -389,8 +399,14 @@ final class Checker {
         boolean ordered = (of(leader).trusted || forgot) && of(leader).warned;
         boolean guessed = false;
         cluster.countIf(last.lastCommand() > mark, Reached.SEAL_AFTER_LATER_COMMANDS);
+        boolean unanimous =
+                !ordered && of(leader).warned && state.foreign() <= last.sealedMark() && allHadState(leader, mark);
+        cluster.countIf(unanimous, Reached.TAKE_OVER_OF_EQUAL_STATES);
         if (ordered) {
             cluster.count(of(leader).trusted ? Reached.TAKE_OVER_BY_TRUST : Reached.GAP_OF_AN_ONLY_VOTER);
+        } else if (unanimous && disturbed) {
+            // A hidden input may have changed a result on all voters alike.
+            noted = State.INITIAL;
         } else {
             Violation.unless(last.allows(state), "A seal contradicts the log.");
             checkVote(leader, last, mark);
@@ -422,6 +438,16 @@ final class Checker {
                 mark,
                 ordered ? index : last.amnesty(),
                 guessed ? index : last.guess());
+    }
+
+    /** Whether every voter has told the leader that it had the leader's state at that mark. */
+    private boolean allHadState(Member leader, int mark) {
+        int voters = cluster.raft().get(leader.delivered()).voters();
+        Report.Vote own = new Report.Vote(mark, leader.state().at(mark).digest());
+        return cluster.members().stream()
+                .filter(voter -> voter.isIn(voters) && !voter.equals(leader))
+                .map(leader::heardFrom)
+                .allMatch(report -> report != null && own.equals(report.vote()));
     }
 
     /** One member whose state was changed outside a command must not overrule a quorum that could have outvoted it. */
@@ -457,10 +483,12 @@ final class Checker {
             cluster.count(Reached.TAKE_OVER_OF_HELD_ANSWERS);
             return false;
         }
-        cluster.count(Reached.TAKE_OVER_BY_WHO_ANSWERED);
-        Violation.unless(
-                leader.state().command() == last.lastCommand() && leader.remembersLastCommand(),
-                "A member guesses although its replay record lacks the last command.");
+        Violation.unless(leader.state().command() == last.lastCommand(), "A member guesses without the last command.");
+        if (leader.remembersLastCommand()) {
+            cluster.count(Reached.TAKE_OVER_BY_WHO_ANSWERED);
+        } else {
+            cluster.count(Reached.TAKE_OVER_OF_UNSEEN_COMMANDS);
+        }
         for (State state = leader.state();
                 state != null && state.command() > last.sealedMark();
                 state = state.previous()) {
@@ -492,9 +520,11 @@ final class Checker {
         int running = 0;
         int stayed = 0;
         int stored = wiped;
+        int replayed = 0;
         for (Member member : cluster.members()) {
             int builds = of(member).builds;
             stored |= member.snapshot().state().command() == last.lastCommand() ? member.bit() : 0;
+            replayed |= replayLeadsTo(member, build, leader.state(), last) ? member.bit() : 0;
             left |= (builds & ~(1 << last.deciding())) != 0 ? member.bit() : 0;
             running |= (builds & (1 << build)) != 0 ? member.bit() : 0;
             stayed |= member.isIn(steady) && member.build().id() == last.deciding() ? member.bit() : 0;
@@ -503,8 +533,9 @@ final class Checker {
         Violation.unless(Raft.isQuorum(left, voters), "A canary decides.");
         boolean takesOver = leader.state().foreign() > last.sealedMark() || leader.hasReplayedDifferently();
         Violation.unless(
-                takesOver || Raft.isQuorum(stored, voters),
+                takesOver || Raft.isQuorum(stored | replayed, voters),
                 "After a switch, only a minority of the disks has the state.");
+        cluster.countIf(!takesOver && !Raft.isQuorum(stored, voters), Reached.SWITCH_WITHOUT_SNAPSHOT);
         if (!Raft.isQuorum(running, voters)) {
             cluster.count(Reached.SWITCH_WITHOUT_QUORUM_OF_ONE_BUILD);
             Violation.unless(!back, "A replaced build decides again without a quorum.");
@@ -512,6 +543,17 @@ final class Checker {
         }
         cluster.count(Reached.SWITCH);
         cluster.countIf(back, Reached.SWITCH_BACK);
+    }
+
+    /** Whether that build computes the state from the member's snapshot and the log. A hidden input makes that unknowable. */
+    private boolean replayLeadsTo(Member member, int buildId, State expected, Logged last) {
+        Build build = cluster.setup().builds().get(buildId - 1);
+        State state = member.snapshot().state().loadWith(build, 0);
+        for (int index = member.snapshot().index() + 1; state != null && index <= last.index(); index++) {
+            Call call = cluster.raft().get(index).call();
+            state = call == null ? state : state.run(index, call, build, 0, true);
+        }
+        return state != null && (disturbed || state.digest().equals(expected.digest()));
     }
 
     void committed(Logged before, Logged logged) {

@@ -115,6 +115,7 @@ final class Cluster {
                 }
             }
             case RESTART_ALL -> restartAll(setup.builds().get(argument));
+            case STOP_ALL -> stopAll(step.member());
             case LOSE_DISK -> loseDisk(member);
             case CHANGE_INPUT -> {
                 checker.disturbed();
@@ -144,10 +145,10 @@ final class Cluster {
             case RETRY -> member.resolve(member.delivered() - argument);
             case SNAPSHOT -> member.step(new Event.SnapshotDue());
             case CHECKPOINT -> member.checkpoint();
-            case TRY_AGAIN -> member.step(new Event.RetryDue());
+            case TRY_AGAIN -> member.passTime(Member.ELECTION_TIMEOUT + 1);
             case COMPACT -> member.compact();
             case COMPARE -> member.step(new Event.ComparisonDue());
-            case TIME_OUT -> member.step(new Event.TimedOut());
+            case TIME_OUT -> member.passTime(Member.HOUR);
             case STOP, REDEPLOY, DEMOTE, REMOVE -> beginDeparture(step, member);
             case TRANSFER -> transferByOperator(member);
             case PROMOTE -> promote(member);
@@ -191,7 +192,7 @@ final class Cluster {
             }
         }
         for (Member member : members) {
-            if (member.isUp() && member.isIn(active)) {
+            if (works(member, active)) {
                 progress |= member.advanceCopy();
                 do {
                     progress |= member.apply(ALL_ENTRIES);
@@ -202,7 +203,7 @@ final class Cluster {
         // Followers hear from each other less often than from the leader, unless nothing else happens.
         boolean everyPair = ++rounds % 4 == 0 || !progress;
         for (Member member : members) {
-            if (member.isUp() && member.isIn(active)) {
+            if (works(member, active)) {
                 for (Member peer : members) {
                     if (everyPair || member.equals(leader) || peer.equals(leader)) {
                         progress |= member.hear(peer, 0);
@@ -212,6 +213,10 @@ final class Cluster {
         }
         progress |= leader != null && leader.isUp() && leader.isIn(active) && leader.finishHandOver();
         return advanceDeparture() || progress || end != raft.last().index();
+    }
+
+    private static boolean works(Member member, int active) {
+        return member.isUp() && member.isIn(active) && member.sickness() != Sickness.STUCK;
     }
 
     private boolean electIfNecessary(int first) {
@@ -261,6 +266,18 @@ final class Cluster {
     void restartAll(Build build) {
         members.forEach(member -> crash(member, 0));
         members.forEach(member -> member.start(build));
+    }
+
+    /** Stops one member after the other gracefully, although no other could continue. The leader takes commands meanwhile. */
+    private void stopAll(int first) {
+        cancelDeparture();
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get((first + i) % members.size());
+            command(Call.RESULT);
+            if (member.isUp()) {
+                member.shutDown();
+            }
+        }
     }
 
     /** Raft itself survives only if another voter has all committed entries. */

@@ -50,19 +50,49 @@ final class Healing {
                 member.start(member.build());
             }
         }
+        boolean returnsWithOneBuild = cluster.setup().ending() == Setup.Ending.RESTART_ALL;
+        if (returnsWithOneBuild) {
+            cluster.trace("All members are killed, and return with one build.");
+            int build =
+                    members.get(raft.last().index() % members.size()).build().id();
+            cluster.perform(new Step(Step.Kind.RESTART_ALL, 0, build - 1));
+            cluster.count(Reached.ALL_RETURNED_WITH_HARMLESS_EDIT);
+        }
         if (serves()) {
             cluster.count(Reached.HEALED_ALONE);
         } else {
+            Violation.unless(
+                    !returnsWithOneBuild || cluster.checker().hasLostEvidence(),
+                    "An edit that changes nothing needs an operator.");
+            Violation.unless(
+                    !hasOneBuildAndEqualStates(), "One build needs an operator although the states are equal.");
             applyRemedies();
         }
 
         healed = true;
         if (cluster.setup().ending() == Setup.Ending.LOSE_LAST_MEMBER) {
             loseLastMember();
+        } else if (cluster.setup().ending() == Setup.Ending.STAY_SICK) {
+            deploy(cluster.setup().builds().get(0));
+            compareAll();
+            new Availability(cluster).run();
+            return;
         } else if (cluster.setup().target() >= 0) {
             deploy(cluster.setup().builds().get(cluster.setup().target()));
         }
         compareAll();
+    }
+
+    private boolean hasOneBuildAndEqualStates() {
+        Logged committed = raft.committed();
+        return committed.replaced() <= 1
+                && !cluster.checker().wasDisturbed()
+                && members.stream()
+                        .filter(raft::isVoter)
+                        .allMatch(voter -> voter.build().id() == committed.deciding()
+                                && !voter.hasFailed()
+                                && voter.snapshot().summary().loss() == null
+                                && voter.state().command() == committed.lastCommand());
     }
 
     /** Whether a new command is answered, and every member that can hold the state answers a query that has seen it. */
@@ -142,10 +172,10 @@ final class Healing {
         cluster.trace("An election timeout passes.");
         for (Member member : members) {
             if (member.isUp()) {
+                member.passTime(compare ? Member.ELECTION_TIMEOUT + 1 : Member.HOUR);
                 if (compare) {
-                    member.step(new Event.RetryDue());
+                    member.step(new Event.ComparisonDue());
                 }
-                member.step(compare ? new Event.ComparisonDue() : new Event.TimedOut());
                 member.failCopy();
             }
         }
@@ -160,13 +190,17 @@ final class Healing {
                 "A stopped cluster names no remedy.");
         Build deciding =
                 cluster.setup().builds().get(Math.max(0, raft.committed().deciding() - 1));
+        // After a result has varied, the voters continue only if all of them have a state.
+        boolean cannotCompareVariedResult =
+                cluster.times(Reached.RESULT_VARIED) > 0 && members.stream().anyMatch(Member::hasFailed);
         for (Member member : members) {
             boolean able = member.build().equals(deciding) && canRecompute(member, deciding, true);
             Violation.unless(
-                    !able || member.hasFailed() || cluster.checker().wasDisturbed(),
+                    !able || member.hasFailed() || cluster.checker().wasDisturbed() || cannotCompareVariedResult,
                     "The cluster waits although a running voter can continue.");
             Violation.unless(
-                    !mayGuess(member), "The cluster waits although the member that answered last can continue.");
+                    !mayGuess(member) || cannotCompareVariedResult,
+                    "The cluster waits although the member that answered last can continue.");
         }
 
         cluster.trace("All members restart with the deciding build.");
@@ -181,8 +215,10 @@ final class Healing {
         }
         Violation.unless(
                 !recomputable, "The deciding build does not heal the cluster, although a voter can compute the state.");
-        boolean tookOver =
-                cluster.times(Reached.TAKE_OVER_OF_HELD_ANSWERS) + cluster.times(Reached.TAKE_OVER_BY_WHO_ANSWERED) > 0;
+        boolean tookOver = cluster.times(Reached.TAKE_OVER_OF_HELD_ANSWERS)
+                        + cluster.times(Reached.TAKE_OVER_BY_WHO_ANSWERED)
+                        + cluster.times(Reached.TAKE_OVER_OF_UNSEEN_COMMANDS)
+                > 0;
         boolean lostMember = cluster.times(Reached.DISK_LOST) + cluster.times(Reached.VOTERS_CHANGED) > 0;
         Violation.unless(
                 cluster.checker().wasDisturbed()
@@ -251,8 +287,8 @@ final class Healing {
     /** A rolling deployment under load, in which each member waits for the one question and the next waits for its readiness. */
     private void deploy(Build build) {
         cluster.trace("A rolling deployment begins.");
-        // A switch that was given up during the faults waits for a retry.
-        Objects.requireNonNull(raft.leader()).step(new Event.RetryDue());
+        // A switch that was given up during the faults waits for its next attempt.
+        members.stream().filter(Member::isUp).forEach(member -> member.passTime(Member.HOUR));
         // The last member of the deciding build cannot stop while no other member could continue, so it comes last.
         int deciding = raft.committed().deciding();
         Comparator<Member> order = Comparator.comparing(member -> member.build().id() == deciding);

@@ -9,6 +9,7 @@ import io.raftify.replication.agreement.Report;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Summary;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
@@ -25,10 +26,16 @@ final class Member {
     /** How many of its earlier reports can still arrive. */
     static final int REPORTS_IN_FLIGHT = 3;
 
-    /** A snapshot or a copy. */
-    record Image(Summary summary, State state) {
+    /** In milliseconds, like all times. */
+    static final int ELECTION_TIMEOUT = 1_000;
 
-        static final Image EMPTY = new Image(Summary.INITIAL, State.INITIAL);
+    /** Longer than every timeout and every back-off. */
+    static final int HOUR = 3_600_000;
+
+    /** A snapshot or a copy. */
+    record Image(Summary summary, State state, long variation) {
+
+        static final Image EMPTY = new Image(Summary.INITIAL, State.INITIAL, 0);
 
         int index() {
             return (int) summary.index();
@@ -42,7 +49,7 @@ final class Member {
     private record Answer(State state, boolean asLeader) {}
 
     /** A snapshot on its way to the disk, which the rules may have asked for. */
-    private record Write(Image image, boolean asked) {}
+    private record Write(Image image, boolean asked, long doneAt) {}
 
     private final Cluster cluster;
     private final int number;
@@ -50,6 +57,10 @@ final class Member {
     // The disk.
     private Image snapshot = Image.EMPTY;
     private final TreeMap<Integer, Recorded> replayRecord = new TreeMap<>();
+    /** The last command that the member may have shown without an entry in its replay record. */
+    private long exposedWithoutRecord;
+
+    private long promised;
     int logStart;
     int logEnd;
 
@@ -58,6 +69,15 @@ final class Member {
     private int input;
     private @Nullable Agreement rules;
     private State state = State.INITIAL;
+    private int starts;
+    private long now;
+    private Sickness sickness = Sickness.NONE;
+    private int writeMillis;
+
+    /** What results that vary have added to the running hash. A seal replaces it by the leader's. */
+    private long variation;
+
+    private long variationAtMark;
     int committed;
     private int delivered;
     private int foreseen;
@@ -71,6 +91,7 @@ final class Member {
     private boolean failsNextCommand;
     private boolean failsNextWrite;
     private boolean failed;
+    private boolean unannouncedPromise;
 
     /** The summary of the state in memory when the member stopped applying; null if it could not read its snapshot. */
     private @Nullable Summary stoppedAt;
@@ -79,6 +100,7 @@ final class Member {
     private final Deque<Write> writing = new ArrayDeque<>();
     private Action.@Nullable RequestCopy copyRequest;
     private boolean copyRequestSent;
+    private long copyRequestedAt;
     private @Nullable Image arrivingCopy;
     private @Nullable Member successor;
 
@@ -167,7 +189,9 @@ final class Member {
 
     void start(Build newBuild) {
         build = newBuild;
-        rules = new Agreement(name(), build.id());
+        rules = new Agreement(name(), build.id(), ELECTION_TIMEOUT);
+        starts++;
+        now = 0;
         committed = snapshot.index();
         Arrays.fill(heard, null);
         replayedDifferently = false;
@@ -175,6 +199,9 @@ final class Member {
         failed = false;
         cluster.trace(this, "starts with", build);
         cluster.checker().started(this);
+        step(new Event.Promised(promised));
+        long recorded = replayRecord.isEmpty() ? 0 : replayRecord.lastKey();
+        step(new Event.ExposedEarlier(Math.max(exposedWithoutRecord, recorded)));
         load(snapshot, false);
     }
 
@@ -194,6 +221,7 @@ final class Member {
             Map.Entry<Integer, Recorded> lost = replayRecord.pollLastEntry();
             if (lost != null) {
                 cluster.checker().losesRecord(this, lost.getKey());
+                exposedWithoutRecord = Agreement.NEVER;
             }
         }
     }
@@ -203,6 +231,7 @@ final class Member {
         step(new Event.SnapshotDue());
         finishHash();
         while (isWriting()) {
+            now += writeMillis;
             finishSnapshot();
         }
         crash(0);
@@ -212,8 +241,35 @@ final class Member {
         cluster.checker().losesDisk(this);
         snapshot = Image.EMPTY;
         replayRecord.clear();
+        exposedWithoutRecord = Agreement.NEVER;
+        promised = Agreement.NEVER;
         logStart = 0;
         logEnd = 0;
+    }
+
+    /** The first tick shows the rules what the member waits for, and the second that the time has passed. */
+    void passTime(int millis) {
+        if (sickness != Sickness.STUCK) {
+            step(new Event.Tick(now));
+            step(new Event.Tick(now + millis));
+        }
+        now += millis;
+    }
+
+    Sickness sickness() {
+        return sickness;
+    }
+
+    void fallSick(Sickness kind) {
+        sickness = kind;
+    }
+
+    void slowDownWrites(int millis) {
+        writeMillis = millis;
+    }
+
+    private State.Hash digestOf(State any) {
+        return any.digest(variation, sickness == Sickness.WRONG_DIGEST ? 1 : 0);
     }
 
     void changeInput(int value) {
@@ -232,6 +288,7 @@ final class Member {
 
     void trust() {
         cluster.checker().trusted(this);
+        exposedWithoutRecord = Math.max(exposedWithoutRecord, replayRecord.isEmpty() ? 0 : replayRecord.lastKey());
         replayRecord.clear();
         step(new Event.Trusted(committed));
     }
@@ -257,7 +314,13 @@ final class Member {
     void step(Event event) {
         cluster.trace(this, "gets", event);
         Standing before = rules().standing();
+        long sealed = rules().lastSeal().mark();
         List<Action> actions = rules().step(event);
+        if (!(event instanceof Event.Loaded)
+                && rules().lastSeal().mark() != sealed
+                && rules().lastSeal().digest() instanceof State.Hash counting) {
+            variation += counting.variation - variationAtMark;
+        }
         if ((before == Standing.CONFIRMED || before == Standing.UNCONFIRMED) && isStopped()) {
             stoppedAt = rules().summary();
         }
@@ -271,10 +334,17 @@ final class Member {
         while (!unanswered.isEmpty()
                 && rules().mayExpose(unanswered.element().state.command())) {
             Answer answer = unanswered.remove();
+            exposes(answer.state);
             cluster.checker().exposesOutcome(this, answer.state, answer.asLeader);
         }
         for (int i = 0; i < actions.size(); i++) {
             perform(actions.get(i));
+        }
+    }
+
+    private void exposes(State shown) {
+        if (!replayRecord.containsKey(shown.command())) {
+            exposedWithoutRecord = Math.max(exposedWithoutRecord, shown.command());
         }
     }
 
@@ -288,7 +358,8 @@ final class Member {
             cluster.raft()
                     .append(this, append.content(), null, cluster.raft().last().voters());
         } else if (action instanceof Action.Capture capture) {
-            hashing = new Event.Captured(capture.mark(), state.digest());
+            hashing = new Event.Captured(capture.mark(), digestOf(state));
+            variationAtMark = variation;
         } else if (action instanceof Action.ServeReaders) {
             readerAnnounced = false;
             if (readIndex >= 0 && readIndex <= delivered) {
@@ -299,11 +370,12 @@ final class Member {
         } else if (action instanceof Action.RequestCopy request) {
             cluster.checker().requestsCopy(this);
             copyRequest = request;
+            copyRequestedAt = now;
             copyRequestSent = false;
             arrivingCopy = null;
         } else if (action instanceof Action.SendCopy send) {
             cluster.checker().exposesState(this);
-            cluster.member(send.peer()).offer(this, new Image(send.summary(), state));
+            cluster.member(send.peer()).offer(this, new Image(send.summary(), state, variation));
         } else if (action instanceof Action.RefuseCopy refusal) {
             cluster.member(refusal.peer()).refusedBy(this);
         } else if (action instanceof Action.Reload) {
@@ -311,7 +383,11 @@ final class Member {
         } else if (action instanceof Action.HandOver handOver) {
             successor = cluster.member(handOver.voter());
             cluster.checker().handsOver(this);
-        } else if (action instanceof Action.Warn) {
+        } else if (action instanceof Action.Withhold promise) {
+            // The answer is a step of its own, so it waits until the other actions are done.
+            promised = promise.command();
+            unannouncedPromise = true;
+        } else if (action instanceof Action.Warn || action instanceof Action.WarnOfVariation) {
             cluster.checker().warned(this);
         }
     }
@@ -342,7 +418,7 @@ final class Member {
             delivered = index;
             foreseen = 0;
             if (logged.voters() != cluster.raft().get(index - 1).voters()) {
-                step(cluster.raft().votersAt(index));
+                learnMembers(index);
             }
             // A change of the voters can decide a vote against this member, so the question is asked again.
             if (isGap(logged)) {
@@ -355,6 +431,14 @@ final class Member {
         return true;
     }
 
+    private void learnMembers(int index) {
+        Event.Voters voters = cluster.raft().votersAt(index);
+        List<String> learners = new ArrayList<>(NAMES.subList(0, cluster.setup().members()));
+        learners.removeAll(voters.voters());
+        step(new Event.Learners(learners));
+        step(voters);
+    }
+
     /** Raft does not deliver an entry that only changes the voters. */
     private boolean isGap(Logged logged) {
         return logged.entry().note() == null
@@ -365,7 +449,7 @@ final class Member {
     private boolean run(Logged logged) {
         Call call = logged.call();
         if (call == null) {
-            step(new Event.Applied(logged.entry(), state.outcomes(), false, false));
+            step(new Event.Applied(logged.entry(), state.outcomes() + variation, false, false));
             return true;
         }
         int index = logged.index();
@@ -382,15 +466,19 @@ final class Member {
             return false;
         }
         state = next;
+        if (call == Call.VARYING_RESULT) {
+            cluster.count(Reached.RESULT_VARIED);
+            variation += State.mix(State.mix(index, number), starts);
+        }
         boolean recorded = replayRecord.containsKey(index) || cluster.setup().members() == 1;
-        if (decides && rules().standing() == Standing.CONFIRMED) {
+        if (decides && rules().standing() == Standing.CONFIRMED && !rules().mayBeOverruled(index)) {
             replayRecord.putIfAbsent(index, new Recorded(state, index % 3 == 0));
         }
         cluster.countIf(!unanswered.isEmpty() && believesToLead(), Reached.ANSWER_HELD);
         unanswered.add(new Answer(state, logged.entry().term() == ledTerm));
         // The analysis misses one kind of hidden input, and suspects one harmless command.
         boolean erratic = cluster.setup().hints() && (call == Call.INPUT_VOID || call == Call.READ);
-        step(new Event.Applied(logged.entry(), state.outcomes(), recorded, erratic));
+        step(new Event.Applied(logged.entry(), state.outcomes() + variation, recorded, erratic));
         return true;
     }
 
@@ -430,17 +518,20 @@ final class Member {
     }
 
     private void write(Summary summary, boolean asked) {
+        exposes(state);
         cluster.checker().exposesState(this);
         cluster.countIf(summary.openMark() != 0, Reached.SNAPSHOT_AT_OPEN_MARK);
-        writing.add(new Write(new Image(summary, state), asked));
+        // The shell waits a moment before it reports a failure.
+        long doneAt = now + (sickness.canStore() ? writeMillis : ELECTION_TIMEOUT / 2);
+        writing.add(new Write(new Image(summary, state, variation), asked, doneAt));
     }
 
     boolean finishSnapshot() {
-        Write write = writing.poll();
-        if (write == null) {
+        if (writing.isEmpty() || writing.element().doneAt > now) {
             return false;
         }
-        if (!failsNextWrite) {
+        Write write = writing.remove();
+        if (!failsNextWrite && sickness.canStore()) {
             snapshot = write.image;
             step(new Event.Stored(snapshot.summary));
             return true;
@@ -471,11 +562,13 @@ final class Member {
 
     private void load(Image image, boolean copy) {
         State loaded = image.state.loadWith(build, image.index());
-        Digest written = image.state.digest();
+        variation = image.variation;
+        variationAtMark = image.summary.captured() instanceof State.Hash captured ? captured.variation : 0;
+        Digest written = digestOf(image.state);
         cluster.countIf(loaded == null, Reached.FORWARDING);
         if (loaded != null) {
             state = loaded;
-            resume(new Event.Loaded(image.summary, written, loaded.digest(), copy), false);
+            resume(new Event.Loaded(image.summary, written, digestOf(loaded), copy), false);
         } else if (copy) {
             resume(new Event.Loaded(rules().summary(), written, null, true), false);
         } else {
@@ -514,7 +607,7 @@ final class Member {
         if (doubted) {
             step(new Event.Doubted());
         }
-        step(cluster.raft().votersAt(delivered));
+        learnMembers(delivered);
         serveQuery();
     }
 
@@ -544,6 +637,12 @@ final class Member {
         }
         Member source = cluster.member(request.peer());
         if (!cluster.raft().connects(this, source)) {
+            failCopy();
+        } else if (source.sickness == Sickness.STUCK) {
+            // The source gives up after a while.
+            if (now - copyRequestedAt < 3 * ELECTION_TIMEOUT) {
+                return false;
+            }
             failCopy();
         } else if (!copyRequestSent) {
             copyRequestSent = true;
@@ -611,6 +710,10 @@ final class Member {
     // Peers
 
     void announce() {
+        if (unannouncedPromise) {
+            unannouncedPromise = false;
+            step(new Event.Promised(promised));
+        }
         Report report = rules().report();
         if (!report.equals(announced[0])) {
             System.arraycopy(announced, 0, announced, 1, REPORTS_IN_FLIGHT - 1);
@@ -634,6 +737,13 @@ final class Member {
     boolean finishHandOver() {
         Member chosen = successor;
         successor = null;
-        return chosen != null && cluster.transfer(this, chosen);
+        if (chosen == null) {
+            return false;
+        }
+        boolean transferred = cluster.transfer(this, chosen);
+        if (!transferred) {
+            step(new Event.HandOverFailed(chosen.name()));
+        }
+        return transferred;
     }
 }

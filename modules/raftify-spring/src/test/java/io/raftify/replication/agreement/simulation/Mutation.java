@@ -16,14 +16,15 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes one condition from a copy of the source of {@link Agreement}. White space in {@code original} does not count.
+ * Removes one condition from a copy of a source file in the package of {@link Agreement}. White space in {@code original} does not count.
  *
- * @param script the method of {@link AgreementScriptTests} that fails without the condition; null if the random runs must fail
+ * @param script the method of one of the {@link #SCRIPTS} that fails without the condition; null if the random runs must fail
  */
 record Mutation(
         String rule,
@@ -32,7 +33,8 @@ record Mutation(
         @Nullable String script) {
 
     private static final String PACKAGE = Agreement.class.getPackageName();
-    private static final Path SOURCE = Path.of("src/main/java", PACKAGE.replace('.', '/'), "Agreement.java");
+    private static final Path SOURCES = Path.of("src/main/java", PACKAGE.replace('.', '/'));
+    private static final List<Class<?>> SCRIPTS = List.of(AgreementScriptTests.class, AvailabilityScriptTests.class);
     private static final Path LIST = Path.of("src/test/resources/agreement-mutations.txt");
 
     static List<Mutation> all() throws IOException {
@@ -53,17 +55,30 @@ record Mutation(
     }
 
     String mutatedSource() throws IOException {
-        String source = Files.readString(SOURCE);
+        return pattern().matcher(Files.readString(file())).replaceFirst(Matcher.quoteReplacement(replacement));
+    }
+
+    private Pattern pattern() {
         String pattern = original.chars()
                 .filter(character -> !Character.isWhitespace(character))
                 .mapToObj(character -> Pattern.quote(Character.toString(character)))
                 .collect(Collectors.joining("\\s*"));
-        Matcher matcher = Pattern.compile(pattern).matcher(source);
-        if (matcher.results().count() != 1) {
+        return Pattern.compile(pattern);
+    }
+
+    private Path file() throws IOException {
+        Pattern pattern = pattern();
+        List<Path> matches = new ArrayList<>();
+        try (Stream<Path> files = Files.list(SOURCES)) {
+            for (Path file : files.toList()) {
+                pattern.matcher(Files.readString(file)).results().forEach(match -> matches.add(file));
+            }
+        }
+        if (matches.size() != 1) {
             throw new IllegalStateException(
                     "The mutation '" + rule + "' does not match exactly one place. Update it in " + LIST + ".");
         }
-        return matcher.replaceFirst(Matcher.quoteReplacement(replacement));
+        return matches.get(0);
     }
 
     /** Compiles the mutated class into that directory, and simulates it. Returns {@link Simulation#firstFailure}. */
@@ -81,7 +96,12 @@ record Mutation(
     /** Compiles the mutated class into that directory, and runs the script. Returns its failure; null if it passes. */
     @Nullable Throwable runScript(Path directory) throws IOException, ReflectiveOperationException {
         try (URLClassLoader loader = compile(directory)) {
-            Class<?> scripts = loader.loadClass(AgreementScriptTests.class.getName());
+            Class<?> declaring = SCRIPTS.stream()
+                    .filter(type -> Stream.of(type.getDeclaredMethods())
+                            .anyMatch(method -> method.getName().equals(script)))
+                    .findFirst()
+                    .orElseThrow();
+            Class<?> scripts = loader.loadClass(declaring.getName());
             var constructor = scripts.getDeclaredConstructor();
             var method = scripts.getDeclaredMethod(Objects.requireNonNull(script));
             constructor.setAccessible(true);
@@ -94,7 +114,7 @@ record Mutation(
     }
 
     private URLClassLoader compile(Path directory) throws IOException {
-        Path source = Files.writeString(directory.resolve("Agreement.java"), mutatedSource());
+        Path source = Files.writeString(directory.resolve(file().getFileName()), mutatedSource());
         URL classes = locationOf(Agreement.class);
         String classPath = String.join(File.pathSeparator, pathOf(classes), pathOf(locationOf(Nullable.class)));
         String[] arguments = {"-proc:none", "-cp", classPath, "-d", directory.toString(), source.toString()};

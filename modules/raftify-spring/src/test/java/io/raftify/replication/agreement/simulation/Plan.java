@@ -27,7 +27,7 @@ final class Plan {
 
     Plan(long seed) {
         random = new SplittableRandom(seed);
-        boolean harmless = oneIn(8);
+        boolean harmless = oneIn(5);
         boolean orderly = oneIn(6);
         boolean oneBuild = !harmless && !orderly && oneIn(4);
         boolean drops = !harmless && oneIn(3);
@@ -36,9 +36,10 @@ final class Plan {
                 VOTERS[random.nextInt(VOTERS.length)],
                 oneIn(2) ? 0 : 1 + random.nextInt(2),
                 List.of(new Build(1, 1, Build.ALL_FIELDS, false), build(2, harmless, drops), build(3, harmless, drops)),
-                harmless ? Setup.Ending.LOSE_LAST_MEMBER : Setup.Ending.RECOVER,
+                ending(harmless, drops),
                 oneIn(4) ? random.nextInt(builds) : -1,
-                oneIn(3));
+                oneIn(3),
+                Sickness.values()[random.nextInt(Sickness.values().length)]);
         length = 20 + random.nextInt(180);
 
         mix(5 + random.nextInt(60), Kind.ROUND);
@@ -56,7 +57,7 @@ final class Plan {
         } else {
             sometimes(2, Kind.CRASH, Kind.RESTART, Kind.RESTART, Kind.ELECT);
             sometimes(4, Kind.RESTART_ALL, Kind.LOSE_DISK, Kind.PARTITION, Kind.FAIL_COPY, Kind.FAIL_WRITE);
-            sometimes(8, Kind.FAIL_COMMAND);
+            sometimes(8, Kind.FAIL_COMMAND, Kind.STOP_ALL);
             sometimes(40, Kind.TRUST);
         }
         calls.add(Call.VOID);
@@ -68,7 +69,10 @@ final class Plan {
         if (drops) {
             calls.addAll(List.of(Call.FIRST_FIELD, Call.SECOND_FIELD));
         }
-        if (oneBuild || (!orderly && !harmless && oneIn(drops ? 3 : 6))) {
+        if (oneBuild && oneIn(4)) {
+            mix(random.nextInt(3), Kind.COMPARE);
+            calls.add(Call.VARYING_RESULT);
+        } else if (oneBuild || (!orderly && !harmless && oneIn(drops ? 3 : 6))) {
             mix(1 + random.nextInt(5), Kind.COMPARE);
             if (oneIn(2)) {
                 mix(1 + random.nextInt(3), Kind.TAMPER);
@@ -77,6 +81,16 @@ final class Plan {
                 calls.add(oneIn(2) ? Call.INPUT_VOID : Call.INPUT_RESULT);
             }
         }
+    }
+
+    private Setup.Ending ending(boolean harmless, boolean drops) {
+        if (!drops && builds > 1 && oneIn(16)) {
+            return Setup.Ending.STAY_SICK;
+        }
+        if (harmless) {
+            return oneIn(2) ? Setup.Ending.LOSE_LAST_MEMBER : Setup.Ending.RESTART_ALL;
+        }
+        return Setup.Ending.RECOVER;
     }
 
     private Build build(int id, boolean harmless, boolean drops) {

@@ -90,6 +90,7 @@ final class Raft {
             votes |= connects(candidate, voter) && voter.logEnd <= candidate.logEnd ? voter.bit() : 0;
         }
         if (!isVoter(candidate)
+                || !candidate.sickness().canLead()
                 || candidate.logEnd < commit
                 || !isQuorum(votes, committed().voters())) {
             return false;

@@ -5,6 +5,7 @@ import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.agreement.simulation.Step.Kind;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,14 @@ final class Script {
         int active = slow < 0 ? Cluster.EVERYONE : Cluster.EVERYONE & ~(1 << slow);
         for (int round = 0; cluster.round(active, null, 0); round++) {
             Violation.unless(round < MAX_ROUNDS, "The cluster does not come to rest.");
+        }
+    }
+
+    /** Lets all members work in rounds, and stops after the first round in which the condition holds. */
+    void workUntil(BooleanSupplier condition) {
+        for (int round = 0; !condition.getAsBoolean(); round++) {
+            Violation.unless(round < MAX_ROUNDS, "The condition never holds.");
+            cluster.round(Cluster.EVERYONE, null, 0);
         }
     }
 

@@ -46,11 +46,37 @@ record State(
         }
     }
 
-    private record Hash(long value) implements Digest {
+    /** As within one build, two digests match although results have varied. */
+    static final class Hash implements Digest {
+
+        private final long value;
+
+        /** What results that vary have added to the running hash. */
+        final long variation;
+
+        Hash(long value, long variation) {
+            this.value = value;
+            this.variation = variation;
+        }
 
         @Override
         public boolean matches(Digest other) {
             return equals(other);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Hash hash && hash.value == value;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(value);
+        }
+
+        @Override
+        public String toString() {
+            return Integer.toHexString(hashCode());
         }
     }
 
@@ -117,10 +143,15 @@ record State(
     }
 
     Digest digest() {
-        return new Hash(mix(mix(mix(value, first.value), second.value), outcomes));
+        return digest(0, 0);
     }
 
-    private static long mix(long hash, long input) {
+    /** @param error 0 unless the digest is computed wrongly */
+    Hash digest(long variation, long error) {
+        return new Hash(mix(mix(mix(value, first.value), second.value), outcomes) + error, variation);
+    }
+
+    static long mix(long hash, long input) {
         long mixed = (hash * 31 + input + 1) * 0x9E3779B97F4A7C15L;
         return mixed ^ (mixed >>> 29);
     }

@@ -38,6 +38,7 @@ record Step(Kind kind, int member, int argument) {
         CRASH,
         RESTART,
         RESTART_ALL,
+        STOP_ALL,
         LOSE_DISK,
         PARTITION,
         ELECT,

@@ -1,0 +1,209 @@
+package io.raftify.replication.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.internal.DataLayout;
+import io.raftify.node.CommittedCommand;
+import io.raftify.replication.state.CodeVersion;
+import io.raftify.replication.wire.CommandOutcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+class ExposureProofTests {
+
+    private static final long UNLIMITED = Long.MAX_VALUE;
+    private static final CodeVersion VERSION = new CodeVersion(7, List.of(), 7);
+    private static final List<String> PEERS = List.of("n2", "n3");
+    private static final String BOOT = "first boot";
+    private static final String NEXT_BOOT = "second boot";
+
+    @TempDir
+    Path directory;
+
+    /** One run of a member. A run that is not stopped counts as killed. */
+    private final class Run {
+        final ExposureProof proof;
+        final ReplayRecord record;
+        final long promised;
+
+        Run(String boot) throws IOException {
+            this(boot, false);
+        }
+
+        Run(String boot, boolean emptyLog) throws IOException {
+            proof = new ExposureProof(directory, boot, this::writeRecord);
+            promised = proof.open(emptyLog);
+            record = new ReplayRecord(directory, VERSION, proof::recordEnds);
+        }
+
+        private long writeRecord() {
+            return record.flushNow();
+        }
+
+        Run caughtUpAt(long command) {
+            proof.maintain(PEERS, command);
+            return this;
+        }
+
+        Run applies(long command) {
+            record.add(command(command), CommandOutcome.getDefaultInstance());
+            proof.settled(command);
+            return this;
+        }
+
+        Run answers(long command) {
+            assertThat(applies(command).proof.admit(command)).isTrue();
+            return this;
+        }
+
+        void stop() {
+            record.close();
+            proof.close();
+        }
+
+        long earlier() {
+            return proof.ofEarlierRuns(PEERS);
+        }
+    }
+
+    @Test
+    void killedMemberProvesWhatItHasAnsweredUntilTheMachineBoots() throws IOException {
+        new Run(BOOT).caughtUpAt(0).answers(5).applies(6);
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(5);
+        assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(UNLIMITED);
+        assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(UNLIMITED);
+    }
+
+    @Test
+    void stoppedMemberProvesItAfterABootButOnlyForThatStop() throws IOException {
+        Run first = new Run(BOOT).caughtUpAt(0).answers(5);
+        first.stop();
+        assertThat(first.applies(6).proof.admit(6)).isFalse();
+
+        assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(5);
+        assertThat(new Run("third boot").earlier()).isEqualTo(UNLIMITED);
+    }
+
+    @Test
+    void systemWithoutABootIdNeedsAGracefulStop() throws IOException {
+        new Run("").caughtUpAt(0).answers(5).stop();
+
+        assertThat(new Run("").earlier()).isEqualTo(5);
+        assertThat(new Run("").earlier()).isEqualTo(UNLIMITED);
+    }
+
+    @Test
+    void proofBeginsOnceTheMemberHasCaughtUp() throws IOException {
+        new Run(BOOT).answers(5);
+        Run second = new Run(BOOT);
+        assertThat(second.earlier()).isEqualTo(UNLIMITED);
+
+        second.caughtUpAt(9);
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(9);
+    }
+
+    @Test
+    void commandThatIsNotRecordedRaisesTheLimit() throws IOException {
+        Run run = new Run(BOOT).caughtUpAt(0).answers(5);
+        run.proof.settled(8);
+
+        assertThat(run.proof.admit(8)).isTrue();
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(8);
+    }
+
+    @Test
+    void deletedRecordStillCounts() throws IOException {
+        new Run(BOOT).caughtUpAt(0).answers(5).record.clear();
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(5);
+    }
+
+    @Test
+    void recordThatHasEndedKeepsOnlyWhatLeavesTheMember() throws IOException {
+        Run run = new Run(BOOT).caughtUpAt(0).answers(5);
+        run.record.end();
+
+        run.answers(6).applies(7).record.flush();
+        run.stop();
+
+        assertThat(ReplayRecord.extentOf(directory).last()).isEqualTo(6);
+        assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(6);
+    }
+
+    @Test
+    void runOfAnEarlierReleaseEndsTheProof() throws IOException {
+        new Run(BOOT).caughtUpAt(0).answers(5).stop();
+        Path file = directory.resolve("000000000002" + DataLayout.REPLAY_FILE_SUFFIX);
+        Files.write(file, Segment.frame(VERSION.toBytes(), VERSION.toBytes().length));
+        ByteBuffer outcome = ByteBuffer.allocate(64);
+        Segment.put(OutcomeHash.of(command(6), CommandOutcome.getDefaultInstance()), outcome);
+        Files.write(file, Segment.frame(outcome.array(), outcome.position()), StandardOpenOption.APPEND);
+
+        Run upgraded = new Run(BOOT);
+        assertThat(upgraded.earlier()).isEqualTo(UNLIMITED);
+
+        upgraded.caughtUpAt(7);
+        assertThat(new Run(BOOT).earlier()).isEqualTo(7);
+    }
+
+    @Test
+    void removedPeerMayHaveShownMore() throws IOException {
+        new Run(BOOT).caughtUpAt(0).answers(5);
+        Run run = new Run(BOOT);
+
+        run.proof.maintain(List.of("n2"), 5);
+
+        assertThat(run.proof.ofEarlierRuns(List.of("n2"))).isEqualTo(UNLIMITED);
+        assertThat(run.proof.ofEarlierRuns(List.of("n2", "n3", "n4"))).isEqualTo(5);
+    }
+
+    @Test
+    void promiseOutlastsABootAndAMemberThatMayHaveLostOneKnowsThat() throws IOException {
+        assertThat(new Run(BOOT).promised).isZero();
+        assertThat(new Run(BOOT).proof.promise(9)).isTrue();
+        assertThat(new Run(NEXT_BOOT).promised).isEqualTo(9);
+
+        Files.write(directory.resolve(DataLayout.REPLAY_EXPOSED), new byte[0]);
+        assertThat(new Run(NEXT_BOOT).promised).isEqualTo(UNLIMITED);
+
+        Files.delete(directory.resolve(DataLayout.REPLAY_EXPOSED));
+        assertThat(new Run(NEXT_BOOT, true).promised).isEqualTo(UNLIMITED);
+    }
+
+    @Test
+    void damagedFileIsNeverReadAsAnotherOne() throws IOException {
+        long seed = Long.getLong("raftify.test.seed", 1);
+        System.out.println("ExposureProofTests: -Draftify.test.seed=" + seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        ExposureFile.Content content = new ExposureFile.Content(5, 9, true, BOOT, Set.copyOf(PEERS));
+        byte[] whole = content.toBytes();
+        assertThat(ExposureFile.Content.parse(whole)).isEqualTo(content);
+
+        for (int round = 0; round < 2_000; round++) {
+            byte[] damaged = whole.clone();
+            int position = random.nextInt(damaged.length);
+            damaged[position] = (byte) (damaged[position] + 1 + random.nextInt(255));
+            assertThat(ExposureFile.Content.parse(damaged)).isNull();
+            assertThat(ExposureFile.Content.parse(Arrays.copyOf(whole, position)))
+                    .isNull();
+        }
+    }
+
+    private static CommittedCommand command(long index) {
+        return new CommittedCommand(index, 1, 0, "0-1-" + index, "n1", new byte[0]);
+    }
+}
