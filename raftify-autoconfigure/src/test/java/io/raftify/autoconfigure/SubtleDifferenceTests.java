@@ -11,6 +11,10 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,11 +33,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
 /** Real members that differ in a way that is easy to miss. No answer is taken back, and the cluster continues. */
@@ -114,6 +121,44 @@ class SubtleDifferenceTests {
                     assertThat(node(members, id).deployment().deciding()).isNotEqualTo(replaced);
                 }
             }
+            assertThat(answer(() -> members.bean("n2", Addresses.class).add("Oak Street")))
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void allMembersCanReturnFromARolloutThatHasConvertedTheStateButRunNoCommand() {
+        try (Members members = new Members(3, directory, Addressing.class).start()) {
+            answer(() -> members.bean("n1", Addresses.class).add("Elm Street"));
+            String replaced = node(members, "n1").deployment().deciding();
+            members.ids().forEach(id -> deploy(members, id, AddressingWithCity.class));
+            PATIENTLY.until(
+                    () -> !Objects.equals(node(members, "n1").deployment().deciding(), replaced));
+
+            members.ids().forEach(id -> members.runs(id, Addressing.class));
+            members.close();
+            members.start();
+
+            assertThat(answer(() -> members.bean("n2", Addresses.class).add("Oak Street")))
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void backupOfACanaryThatHasConvertedTheStateIsRestoredByTheOldBuild() throws IOException {
+        Path backup = directory.resolve("backup");
+        try (Members members = new Members(3, directory, Addressing.class).start();
+                OutputStream out = Files.newOutputStream(backup)) {
+            answer(() -> members.bean("n1", Addresses.class).add("Elm Street"));
+            deploy(members, "n2", AddressingWithCity.class);
+            PATIENTLY
+                    .ignoreExceptions()
+                    .until(() -> node(members, "n2").snapshot().get() > 0);
+            node(members, "n2").backUp(out);
+        }
+
+        try (Members members =
+                new Members(3, directory.resolve("restored"), RestoredAddressing.class, "backup=" + backup).start()) {
             assertThat(answer(() -> members.bean("n2", Addresses.class).add("Oak Street")))
                     .isEqualTo(2);
         }
@@ -419,6 +464,21 @@ class SubtleDifferenceTests {
         @Bean
         Streets addresses() {
             return new Streets();
+        }
+    }
+
+    @SpringBootConfiguration
+    @Import(Addressing.class)
+    static class RestoredAddressing {
+        @Bean
+        SmartInitializingSingleton restore(RaftNode node, @Value("${backup}") String backup) {
+            return () -> node.restoreIfEmpty("canary", out -> {
+                try {
+                    Files.copy(Path.of(backup), out);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            });
         }
     }
 

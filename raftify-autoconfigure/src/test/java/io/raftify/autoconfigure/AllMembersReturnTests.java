@@ -1,0 +1,201 @@
+package io.raftify.autoconfigure;
+
+import static io.raftify.autoconfigure.BookingCluster.DEADLINE;
+import static io.raftify.autoconfigure.BookingCluster.HARMLESS;
+import static io.raftify.autoconfigure.BookingCluster.NEW_FEE;
+import static io.raftify.autoconfigure.BookingCluster.NEW_REVISION;
+import static io.raftify.autoconfigure.BookingCluster.PATIENTLY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftify.autoconfigure.Booking.Book;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real members that all stop, and of which none is sure of its state afterwards. They need no operator, and no answer changes. */
+@NullMarked
+@Tag("slow")
+class AllMembersReturnTests {
+
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+    private static final String SHORT_CALLS = "raftify.proposal.timeout=2s";
+    private static final String SHORT_QUERIES = "raftify.read.timeout=2s";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void harmlessEditServesAfterAllHaveStoppedGracefullyWithACallInFlight() {
+        try (BookingCluster cluster = new BookingCluster(3, directory, SHORT_CALLS)) {
+            List<String> lastOneFirst = stopAllWithACommandThatNobodyHasRun(cluster);
+
+            cluster.startAll(lastOneFirst.subList(0, 2), HARMLESS);
+            cluster.startAll(lastOneFirst.subList(2, 3), HARMLESS);
+
+            assertThat(cluster.pay("n1", "next")).isEqualTo(240);
+            assertThat(cluster.pay("n2", "in flight")).isEqualTo(160);
+            assertThat(cluster.pay("n3", "opening")).isEqualTo(80);
+            cluster.assertTotalEverywhere(240);
+        }
+    }
+
+    @Test
+    void changedRuleDecidesACommandThatHasReachedNobodyOnceAllMembersAreBack() {
+        try (BookingCluster cluster = new BookingCluster(3, directory, SHORT_CALLS, SHORT_QUERIES)) {
+            List<String> lastOneFirst = stopAllWithACommandThatNobodyHasRun(cluster);
+
+            cluster.startAll(lastOneFirst.subList(0, 2), NEW_REVISION, NEW_FEE);
+            awaitWaitingForTheOldBuild(cluster);
+            assertThatExceptionOfType(RaftException.class).isThrownBy(cluster.book(lastOneFirst.get(0))::total);
+
+            cluster.startAll(lastOneFirst.subList(2, 3), NEW_REVISION, NEW_FEE);
+
+            assertThat(cluster.pay("n2", "in flight")).isEqualTo(80 + 88);
+            assertThat(cluster.pay("n3", "opening")).isEqualTo(80);
+            cluster.assertTotalEverywhere(80 + 88);
+        }
+    }
+
+    @Test
+    void memberWithoutAProofKeepsAnotherBuildFromDecidingAndTheOldBuildStillHelps() throws IOException {
+        try (BookingCluster cluster = new BookingCluster(3, directory, SHORT_CALLS, SHORT_QUERIES)) {
+            List<String> lastOneFirst = stopAllWithACommandThatNobodyHasRun(cluster);
+            String unproven = lastOneFirst.get(2);
+            Files.delete(directory.resolve(unproven).resolve("replay/exposed.v1"));
+
+            cluster.startAll(lastOneFirst.subList(0, 2), NEW_REVISION, NEW_FEE);
+            cluster.startAll(List.of(unproven), NEW_REVISION, NEW_FEE);
+            awaitWaitingForTheOldBuild(cluster);
+            assertThatExceptionOfType(RaftException.class).isThrownBy(cluster.book(unproven)::total);
+
+            cluster.redeploy(unproven);
+
+            assertThat(cluster.pay("n2", "in flight")).isEqualTo(160);
+            cluster.assertTotalEverywhere(160);
+        }
+    }
+
+    @Test
+    void onlyVoterWithALearnerServesWithAHarmlessEditAfterACrashUnderLoad() throws Exception {
+        try (BookingCluster cluster = new BookingCluster(2, directory, Members.NO_SHUTDOWN_SNAPSHOT, SHORT_CALLS)) {
+            cluster.node("n1").change(ClusterChange.demote("n2"), DEADLINE).get();
+            Map<String, Long> answers = payUntil(cluster.book("n1"), () -> cluster.members.crash("n1"));
+
+            cluster.startAll(List.of("n1"), HARMLESS);
+
+            assertThat(cluster.pay("n1", "next")).isGreaterThan(80L * answers.size());
+            answers.forEach(
+                    (order, total) -> assertThat(cluster.pay("n2", order)).isEqualTo(total));
+        }
+    }
+
+    @Test
+    void harmlessEditServesAfterAllHaveCrashedUnderLoad() {
+        try (BookingCluster cluster = new BookingCluster(3, directory, Members.NO_SHUTDOWN_SNAPSHOT, SHORT_CALLS)) {
+            String leader = cluster.members.leader();
+            Map<String, Long> answers = payUntil(cluster.book(leader), () -> {
+                // The leader goes last, so that it takes commands which nobody runs.
+                cluster.members.others(leader).forEach(cluster.members::crash);
+                cluster.members.crash(leader);
+            });
+
+            cluster.startAll(ALL, HARMLESS);
+
+            assertThat(cluster.pay("n1", "next")).isGreaterThan(80L * answers.size());
+            answers.forEach(
+                    (order, total) -> assertThat(cluster.pay("n2", order)).isEqualTo(total));
+        }
+    }
+
+    @Test
+    void oneBuildServesAfterAResultHasVariedAndItsLeaderHasCrashed() throws Exception {
+        try (BookingCluster cluster = new BookingCluster(3, directory, Members.NO_SHUTDOWN_SNAPSHOT, SHORT_CALLS)) {
+            String leader = cluster.members.leader();
+            List<String> followers = cluster.members.others(leader);
+            // A seal needs the vote of a follower, and the followers run nothing until the leader is gone.
+            List<FutureTask<Long>> reports = new ArrayList<>();
+            for (String id : followers) {
+                reports.add(cluster.beginReport(id));
+            }
+            cluster.book(leader).stamp();
+            cluster.book(leader).pay("noted", 80);
+            cluster.members.crash(leader);
+            followers.forEach(id -> cluster.faults(id).end());
+            for (FutureTask<Long> report : reports) {
+                assertThat(report.get(1, TimeUnit.MINUTES)).isEqualTo(80);
+            }
+
+            cluster.members.start(leader);
+
+            assertThat(cluster.pay("n1", "next")).isEqualTo(241);
+            cluster.assertTotalEverywhere(241);
+            assertThat(ALL)
+                    .anySatisfy(id -> assertThat(cluster.node(id).warnings().get("replayUnchecked"))
+                            .contains("A result of book.stamp after entry", "All voters have the same state"));
+        }
+    }
+
+    /** Stops the followers and then the leader, whose log ends with a payment. Returns the members in the opposite order. */
+    private static List<String> stopAllWithACommandThatNobodyHasRun(BookingCluster cluster) {
+        Members members = cluster.members;
+        String leader = members.leader();
+        List<String> followers = members.others(leader);
+        cluster.assertTotalEverywhere(80);
+        followers.forEach(members::stop);
+        assertThatExceptionOfType(RaftException.class)
+                .isThrownBy(() -> cluster.book(leader).pay("in flight", 80));
+        members.stop(leader);
+        return List.of(leader, followers.get(1), followers.get(0));
+    }
+
+    /** Pays from several threads, and performs the action after some payments. Returns the answers by order. */
+    private static Map<String, Long> payUntil(Book book, Runnable action) {
+        Map<String, Long> answers = new ConcurrentHashMap<>();
+        AtomicBoolean done = new AtomicBoolean();
+        List<CompletableFuture<Void>> callers = IntStream.range(0, 4)
+                .mapToObj(caller -> CompletableFuture.runAsync(
+                        () -> payWhile(book, "caller " + caller, answers, done), task -> new Thread(task).start()))
+                .toList();
+        try {
+            PATIENTLY.until(() -> answers.size() >= 100);
+            action.run();
+        } finally {
+            done.set(true);
+        }
+        callers.forEach(CompletableFuture::join);
+        return answers;
+    }
+
+    private static void payWhile(Book book, String caller, Map<String, Long> answers, AtomicBoolean done) {
+        try {
+            for (int number = 0; !done.get(); number++) {
+                String order = caller + ", order " + number;
+                answers.put(order, book.pay(order, 80));
+            }
+        } catch (RaftException stopped) {
+            done.set(true);
+        }
+    }
+
+    private static void awaitWaitingForTheOldBuild(BookingCluster cluster) {
+        PATIENTLY.until(() -> cluster.members.ids().stream()
+                .allMatch(id -> String.valueOf(cluster.node(id).deployment().waitingFor())
+                        .contains("Start a voter with that build, which loses nothing")));
+    }
+}
