@@ -50,7 +50,8 @@ final class Instance {
         return build;
     }
 
-    void start(Build next) {
+    /** @param further properties of this run alone */
+    void start(Build next, String... further) {
         build = next;
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -60,7 +61,7 @@ final class Instance {
                 "-Dsun.net.httpserver.nodelay=true",
                 "com.example.ledger.LedgerApplication",
                 "--ledger.port=" + port));
-        properties.forEach(property -> command.add("--" + property));
+        Stream.concat(properties.stream(), Stream.of(further)).forEach(property -> command.add("--" + property));
         if (next.has(Edit.SETTING)) {
             command.add("--ledger.note-suffix=:SETTING");
         }

@@ -796,6 +796,7 @@ class AgreementScriptTests {
         leader.step(applied(20_000, X.id(), null));
         leader.step(new Event.Heard(confirmedWithY("n0", 20_003)));
         leader.step(new Event.Heard(confirmedWithY("n2", 4_000)));
+        leader.step(new Event.Heard(confirmedWithY("n2", 5_000)));
         assertThat(leader.mayTakeCommands()).isTrue();
 
         leader.step(new Event.Heard(confirmedWithY("n2", 20_003)));

@@ -122,6 +122,21 @@ class AvailabilityScriptTests {
         assertThat(cluster.resolve(0, unseen)).isEqualTo(88);
     }
 
+    @Test
+    void leaderThatHasTakenOverStoresItsStateBeforeItTakesCommands() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.commit(Call.RESULT);
+        cluster.perform(Kind.RESTART_ALL, 0, 1);
+        cluster.member(0).slowDownWrites(1);
+        cluster.settle();
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.SNAPSHOT);
+
+        cluster.member(0).passTime(1);
+        cluster.settle();
+
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.NOTHING);
+    }
+
     /** Y decides a payment that has reached nobody. Member 2 makes its promise, and crashes before it reads the takeover. */
     private static int takeOverWhileMemberTwoGoesDown(Script cluster) {
         int unseen = cluster.commit(Call.RESULT);

@@ -1,0 +1,102 @@
+package io.raftify.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Stops or kills all members under load, with timers and effects, and starts them with builds that compute the same. One member then
+ * stays short of disk space to the end, through a rolling deployment. No operator helps.
+ */
+@Tag("slow")
+@DisabledOnOs(OS.WINDOWS)
+class HarmlessEditRoundTests {
+
+    private static final int RESTARTS = 3;
+
+    static LongStream seeds() {
+        long first = Long.getLong("raftify.test.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void everyAnswerStaysTrueAndAllMembersServeWithoutAnOperator(long seed) throws IOException {
+        Random random = Round.faults(seed);
+        try (LedgerCluster cluster = new LedgerCluster("harmless-" + seed)) {
+            cluster.log("seed " + seed);
+            Build build = Build.compile(Set.of(), cluster.work);
+            cluster.start(build);
+            try (Traffic traffic = new Traffic(cluster, seed, Instance.Status::started)) {
+                for (int restart = 0; restart < RESTARTS; restart++) {
+                    traffic.awaitServing();
+                    // The second of these builds can be a rollback to the first.
+                    restartAll(cluster, random, revision(restart == 1 && random.nextBoolean() ? "" : "edit-" + restart));
+                }
+                traffic.awaitServing();
+                deployBesideAFullDisk(cluster, traffic, random);
+
+                assertThat(traffic.finishAndVerify().periods(Edit.LIMIT)).containsExactly(false);
+            }
+        }
+    }
+
+    private static void restartAll(LedgerCluster cluster, Random random, String revision) {
+        List<Instance> order = shuffled(cluster, random);
+        for (Instance member : order) {
+            boolean graceful = random.nextBoolean();
+            cluster.log((graceful ? "stopping " : "killing ") + member);
+            // Nobody drains the member, so its calls are in flight.
+            if (graceful) {
+                member.process.terminate();
+            } else {
+                member.process.kill();
+            }
+            member.process.awaitExit();
+        }
+        Collections.reverse(order);
+        cluster.log("starting " + order + " with " + revision);
+        order.forEach(member -> member.start(member.build(), revision));
+        order.forEach(cluster::awaitReady);
+    }
+
+    private static void deployBesideAFullDisk(LedgerCluster cluster, Traffic traffic, Random random) {
+        List<Instance> order = shuffled(cluster, random);
+        // With less than half of its reserve, the member would not even store the log.
+        long reserve = cluster.work.toFile().getUsableSpace() * 5 / 4;
+        for (Instance member : order) {
+            boolean full = member.equals(order.get(0));
+            cluster.log("replacing " + member + (full ? ", which is short of disk space from now on" : ""));
+            member.drainAndTerminate();
+            member.process.awaitExit();
+            member.start(
+                    member.build(), revision("last"), "raftify.storage.min-free-space=" + (full ? reserve + "B" : "64MB"));
+            cluster.awaitReady(member);
+        }
+        traffic.awaitServing();
+        Instance leader = cluster.leader();
+        assertThat(leader).isNotEqualTo(order.get(0));
+        assertThat(leader.require("deciding")).isEqualTo(leader.require("build " + leader));
+    }
+
+    private static String revision(String name) {
+        return "raftify.deployment.revision=" + name;
+    }
+
+    private static List<Instance> shuffled(LedgerCluster cluster, Random random) {
+        List<Instance> order = new ArrayList<>(cluster.members);
+        Collections.shuffle(order, random);
+        return order;
+    }
+}
