@@ -1480,7 +1480,7 @@ public final class Agreement {
     }
 
     /** Whether this member could take over from a leader that holds its answers, without hearing from that leader again. */
-    public boolean mayContinueHeldState() {
+    private boolean mayContinueHeldState() {
         return claim() == Claim.HELD && buildOfQuorum(currentVoters()) == build;
     }
 
