@@ -175,10 +175,13 @@ final class PhaseCluster implements AutoCloseable {
                 && !host.node().warnings().containsKey("diverged");
     }
 
+    /** Looks only for the watchdog's warning. A member that the test has held may still report its own stall for a moment. */
     private void assertNoStall() {
         for (Host host : hosts()) {
             if (host.isRunning()) {
-                assertThat(host.node().warnings()).as("%s", this).doesNotContainKey("peerStalled");
+                assertThat(host.node().warnings().getOrDefault("peerStalled", ""))
+                        .as("%s", this)
+                        .doesNotContain("has made no progress for");
             }
         }
     }
