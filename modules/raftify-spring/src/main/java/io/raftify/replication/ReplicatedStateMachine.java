@@ -65,6 +65,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final Supplier<QueryCaller> queries;
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
+    private final LongPredicate isFormerBuild;
     private final CommandReader reader;
     private final RollbackRules rollbackRules;
     private final Runnable clearCaches;
@@ -134,6 +136,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.queries = parts.queryCaller;
         this.retired = parts::retired;
         this.histories = parts::history;
+        this.isFormerBuild = parts::isFormerBuild;
         this.dataLoss = parts.dataLoss;
         this.reader = parts.commandReader();
         this.rollbackRules = parts.rollbackRules;
@@ -292,7 +295,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             RunningCommand.Events fate = RunningCommand.Events.DELIVER;
             if (deployment != null) {
                 int published = deployment.command().hashesEvents() ? events.hash(effects.events()) : 0;
-                deployment.command().end(outcome, published, recorded);
+                // The same code has decided the command under its former id, so this replay is as good as a record.
+                boolean sameCode = isFormerBuild.test(deployment.command().decider());
+                deployment.command().end(outcome, published, recorded || sameCode);
                 fate = deployment.command().eventsOf(outcome, published);
             }
             events.applied(command.index(), effects.events(), fate);

@@ -16,6 +16,8 @@ import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.bytecode.CodeFingerprint;
+import io.raftify.replication.bytecode.OwnBeans;
 import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.CommandCaller;
@@ -139,6 +141,7 @@ final class ReplicationParts {
     private final List<Runnable> afterStart = new CopyOnWriteArrayList<>();
     private volatile RetiredBeans retired = new RetiredBeans(List.of());
     private volatile @Nullable Analysis analysis;
+    private volatile long formerBuild;
 
     /** @param stateMachineType the state machine that applies the commands of the beans */
     ReplicationParts(
@@ -300,10 +303,27 @@ final class ReplicationParts {
                 digests,
                 checkpoints,
                 deployments,
-                fingerprint -> new SharedSettings(
-                        buildCode().identity(fingerprint, deployments.revision()),
-                        discovery.settingValues(),
-                        historySettings().directory()));
+                this::identify);
+    }
+
+    private SharedSettings identify(long fingerprint) {
+        BuildCode code = buildCode();
+        SharedSettings settings = new SharedSettings(
+                code.identity(fingerprint, deployments.revision()),
+                discovery.settingValues(),
+                historySettings().directory());
+        List<Class<?>> beans =
+                catalog.beans().stream().<Class<?>>map(ReplicatedBean::type).toList();
+        if (beans.stream().anyMatch(OwnBeans.PREVIEW_6_BY_JDK_25::contains)) {
+            long former = CodeFingerprint.of(beans, OwnBeans.PREVIEW_6_BY_JDK_25);
+            formerBuild = settings.buildWith(code.identity(former, deployments.revision()));
+        }
+        return settings;
+    }
+
+    /** Whether this is the id that release 98686418, compiled by JDK 25, gave to the code and the settings of this member. */
+    boolean isFormerBuild(long build) {
+        return build != 0 && build == formerBuild;
     }
 
     BuildCode buildCode() {

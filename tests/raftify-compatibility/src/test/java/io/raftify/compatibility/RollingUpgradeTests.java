@@ -3,10 +3,14 @@ package io.raftify.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.node.DeploymentStatus;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,6 +76,72 @@ class RollingUpgradeTests {
         calls.assertWork();
 
         rollWithFeatures(release, released, calls::assertWork, Clients.MEMBER_OPTIONS);
+    }
+
+    static Stream<Release> releasesWithSeals() {
+        return Release.tested().filter(Release::hasSeals);
+    }
+
+    /** The replay records lack the last commands, so only members that recognize the deciding build as their own may continue. */
+    @ParameterizedTest
+    @MethodSource("releasesWithSeals")
+    void membersThatWereKilledUnderLoadServeAfterAnUpgradeOfRaftifyAlone(Release release) throws Exception {
+        start(release, Features.OPTION);
+        members.get(1).call("POST", "/features/held/hold");
+        JsonNode held = members.get(0).call("GET", "/features/held");
+
+        try (Load load = load("/features/")) {
+            load.awaitProgress();
+            members.get(0).call("POST", "/actuator/raft/snapshot");
+            load.awaitProgress();
+            members.parallelStream().forEach(member -> member.stop(false));
+            load.throttle();
+            for (String id : LocalCluster.MEMBERS) {
+                loseEndOfReplayRecord(workDirectory(release).resolve(id));
+            }
+            members.forEach(member -> member.start(current(), members, Features.OPTION));
+            members.forEach(MemberProcess::awaitReady);
+            load.awaitProgress();
+            load.awaitAnswersFromAll();
+
+            Set<String> keys = assertEachAcknowledgedOnce(load.finish());
+            for (MemberProcess member : members) {
+                assertThat(member.call("GET", "/features/held")).isEqualTo(held);
+                assertEachKeyUsedTheFeaturesOnce(member, keys, load.requests());
+                assertThat(member.log())
+                        .content(StandardCharsets.ISO_8859_1)
+                        .doesNotContainIgnoringCase("diverged", "different result");
+            }
+        }
+    }
+
+    /** A kill under load usually loses the end of the record, which is buffered. This makes it certain. */
+    private static void loseEndOfReplayRecord(Path dataDirectory) throws IOException {
+        try (Stream<Path> files = Files.list(dataDirectory.resolve("replay"))) {
+            Path newest = files.filter(file -> file.getFileName().toString().matches("\\d+\\.v1"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            byte[] record = Files.readAllBytes(newest);
+            Files.write(newest, Arrays.copyOf(record, record.length * 3 / 4));
+        }
+    }
+
+    /** Preview 5 computes another id for the same application, and its members report no build. */
+    @Test
+    void anUnchangedApplicationBesidePreview5IsNotAdvisedToDeploy() throws Exception {
+        start(Release.PREVIEW_5, Features.OPTION);
+        members.get(0).call("POST", "/features/before");
+
+        for (MemberProcess member : members.subList(0, 2)) {
+            member.stop(true);
+            member.start(current(), members, Features.OPTION);
+            member.awaitReady();
+            members.get(2).lead();
+            member.call("POST", "/features/during");
+
+            JsonNode status = member.call("GET", "/actuator/raft");
+            assertThat(status.required("warnings").has(DeploymentStatus.WARNING)).as("%s", status).isFalse();
+        }
     }
 
     private void rollWithFeatures(Release release, List<Path> released, Runnable afterEachStep, String... options)
@@ -167,8 +237,11 @@ class RollingUpgradeTests {
         load.awaitProgress();
         roll(current(), load, afterEachStep, options);
         roll(released, load, afterEachStep, options);
-        Map<String, JsonNode> acknowledged = load.finish();
+        return assertEachAcknowledgedOnce(load.finish());
+    }
 
+    /** Returns the keys of the commands. */
+    private Set<String> assertEachAcknowledgedOnce(Map<String, JsonNode> acknowledged) {
         for (MemberProcess member : members) {
             assertThat(member.call("POST", "/ledger/key-1")).isEqualTo(acknowledged.get("key-1"));
             JsonNode receipts = member.call("GET", "/ledger").path("receipts");
@@ -178,7 +251,7 @@ class RollingUpgradeTests {
             receipts.forEach(receipt -> assertThat(receipt)
                     .isEqualTo(acknowledged.get(receipt.path("key").asString())));
         }
-        System.out.println(acknowledged.size() + " commands survived the upgrade and the rollback");
+        System.out.println(acknowledged.size() + " commands survived");
         return acknowledged.keySet();
     }
 

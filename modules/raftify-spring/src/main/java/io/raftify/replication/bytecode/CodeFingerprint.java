@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hashes the class files of the replicated beans, and of the classes they use from the same jar or directory. It explains
- * a difference in behavior but never proves one: a refactoring changes it, and an edited library or setting does not.
+ * a difference in behavior but never proves one: a refactoring changes it, and an edited library or setting does not. Constants replace
+ * raftify's {@link OwnBeans}.
  */
 public final class CodeFingerprint {
 
@@ -25,8 +26,17 @@ public final class CodeFingerprint {
 
     /** The fingerprint, which is never 0. */
     public static long of(List<Class<?>> beans) {
+        return of(beans, OwnBeans.CURRENT);
+    }
+
+    /** The fingerprint with other constants for raftify's own beans. */
+    public static long of(List<Class<?>> beans, OwnBeans own) {
         CRC32C checksum = new CRC32C();
         for (Class<?> bean : beans) {
+            if (own.contains(bean)) {
+                own.add(bean, checksum);
+                continue;
+            }
             try {
                 add(bean, checksum);
             } catch (RuntimeException unreadable) {

@@ -42,6 +42,9 @@ public final class SharedSettings {
 
     private final Map<String, Integer> shared = new TreeMap<>();
 
+    /** What the file held at the start. */
+    private final SettingsReport stored;
+
     private volatile long build;
     private volatile boolean fixed;
     private volatile @Nullable String warning;
@@ -56,19 +59,33 @@ public final class SharedSettings {
         this.code = code;
         this.file = directory == null || values.isEmpty() ? null : directory.resolve(DataLayout.SHARED_SETTINGS);
         values.forEach((name, value) -> own.put(name, hash(name + "=" + value)));
+        stored = read(file);
+        merge(stored);
+        build = identity(code, shared);
+    }
+
+    private static SettingsReport read(@Nullable Path file) {
         try {
             if (file != null && Files.exists(file)) {
-                merge(SettingsReport.parseFrom(Files.readAllBytes(file)));
+                return SettingsReport.parseFrom(Files.readAllBytes(file));
             }
         } catch (IOException unreadable) {
             log.warn("{} cannot be read, so the shared settings are taken from the peers", file, unreadable);
         }
-        build = identity();
+        return SettingsReport.getDefaultInstance();
     }
 
     /** Identifies the code and the changed settings. It can change until {@link #fix()}, on a member that had no record of them. */
     public long build() {
         return build;
+    }
+
+    /**
+     * The build that this member's settings give with another id of the code. It is 0 if a changed setting could go unnoticed, because
+     * the member has not stored the shared settings of that code.
+     */
+    public long buildWith(long otherCode) {
+        return own.isEmpty() || stored.getCode() == otherCode ? identity(otherCode, stored.getSharedMap()) : 0;
     }
 
     /** The first command is about to be applied. */
@@ -125,7 +142,7 @@ public final class SharedSettings {
         if (!shared.equals(before)) {
             unsaved = true;
             announce(member);
-            adopt(identity(), changed);
+            adopt(identity(code, shared), changed);
         }
         if (file != null && !shared.isEmpty() && (unsaved || !Files.exists(file))) {
             save(file);
@@ -138,7 +155,7 @@ public final class SharedSettings {
         }
         if (fixed) {
             warning = "This member does not count as another build although "
-                    + changedSettings().keySet()
+                    + changedSettings(shared).keySet()
                     + " changed, because it applied commands before it learned their earlier values. Restart it.";
             log.warn("{}", warning);
         } else {
@@ -163,21 +180,21 @@ public final class SharedSettings {
         }
     }
 
-    private Map<String, Integer> changedSettings() {
-        Map<String, Integer> changed = new TreeMap<>(shared);
+    private Map<String, Integer> changedSettings(Map<String, Integer> agreed) {
+        Map<String, Integer> changed = new TreeMap<>(agreed);
         changed.entrySet().removeAll(own.entrySet());
         return changed;
     }
 
     /** Includes the earlier values, so that the displayed name of a build is no hash of one secret. */
-    private long identity() {
-        Map<String, Integer> earlier = changedSettings();
+    private long identity(long ofCode, Map<String, Integer> agreed) {
+        Map<String, Integer> earlier = changedSettings(agreed);
         if (earlier.isEmpty()) {
-            return code;
+            return ofCode;
         }
         List<Integer> current =
                 earlier.keySet().stream().map(name -> own.getOrDefault(name, 0)).toList();
-        return Math.max(1, Integer.toUnsignedLong(hash(code + " " + earlier + current)));
+        return Math.max(1, Integer.toUnsignedLong(hash(ofCode + " " + earlier + current)));
     }
 
     private static int hash(String text) {
@@ -190,7 +207,7 @@ public final class SharedSettings {
             log.info(
                     "This member counts as another build than before, because these settings changed: {}. If they are meant to"
                             + " differ between members, change raftify.deployment.revision on all of them.",
-                    changedSettings().keySet());
+                    changedSettings(shared).keySet());
         }
     }
 
