@@ -27,7 +27,8 @@ record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, l
         SortedMap<String, StandingReport> reports = shell.peers.reports();
         reports.put(shell.member.self(), shell.report());
         reports.values().removeIf(report -> report.getBuild() == 0);
-        long deciding = shell.ask(Agreement::deciding);
+        // An earlier release computes other ids for the same application, and its members report none.
+        long deciding = shell.company().earlierRelease() ? Agreement.NONE : shell.ask(Agreement::deciding);
         String leader = shell.member.leader();
         if (deciding == Agreement.NONE && leader != null) {
             deciding = reports.getOrDefault(leader, StandingReport.getDefaultInstance())
