@@ -135,8 +135,8 @@ final class RecoveryCommands {
                     (status, retried) -> cli.out()
                             .println(
                                     status.path("changed").asBoolean(true) || retried
-                                            ? "All members serve. Those that had diverged have the state of " + nodeId
-                                                    + ", and their old files in repair/ in their data directories."
+                                            ? "All members serve the state of " + nodeId
+                                                    + ". Those that had diverged have their old files in repair/ in their data directories."
                                             : "No member has diverged; there is nothing left to repair."));
         }
 

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.util.FileSystemUtils;
 
 /** {@code raftify trust}, on real members that stop because their replicas diverge. */
 @NullMarked
@@ -75,8 +76,11 @@ class TrustTests {
 
         private final String nodeId;
 
-        Shop(@Value("${raftify.node-id}") String nodeId) {
+        private final String fee;
+
+        Shop(@Value("${raftify.node-id}") String nodeId, @Value("${shop.fee:1}") String fee) {
             this.nodeId = nodeId;
+            this.fee = fee;
             CREATED.incrementAndGet();
         }
 
@@ -89,6 +93,12 @@ class TrustTests {
         @ReplicatedCommand("shop.stock")
         public void stock(int count) {
             IntStream.range(0, count).forEach(i -> orders.put(orders.size(), "x".repeat(1_000)));
+        }
+
+        @ReplicatedCommand("shop.charge")
+        public String charge() {
+            orders.put(orders.size(), "fee " + fee);
+            return fee;
         }
 
         /** Not deterministic. */
@@ -306,6 +316,34 @@ class TrustTests {
         awaitStopped(List.of(lost));
         trust(chosen);
         awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
+    }
+
+    /** With the node id as the fee, the other members also differ from the chosen one. */
+    @ParameterizedTest
+    @CsvSource({"2, true, true", "2, false, true", "${raftify.node-id}, false, true", "${raftify.node-id}, true, false"})
+    @Tag("slow")
+    void trustSucceedsWhenAllMembersAreParkedWithoutAConfirmedState(String fee, boolean leading, boolean copying)
+            throws IOException {
+        fromLeader = copying;
+        startCluster(3);
+        shop("n1").charge();
+        awaitAllServe("[] [fee 1] of 1");
+        stopAll();
+        for (String id : ports.keySet()) {
+            FileSystemUtils.deleteRecursively(root.resolve(id).resolve("snapshots"));
+            FileSystemUtils.deleteRecursively(root.resolve(id).resolve("replay"));
+        }
+        properties.addAll(List.of("--shop.fee=" + fee, "--raftify.deployment.revision=2"));
+        start(List.copyOf(ports.keySet()));
+        PATIENTLY.until(() -> running.keySet().stream().allMatch(id -> status(id).parked() != null));
+        String chosen = ports.keySet().stream().filter(id -> status(id).leading() == leading).findFirst().orElse("n1");
+
+        assertThat(trust(chosen).out()).contains("All members serve");
+
+        running.keySet().forEach(id -> assertThat(status(id).parked()).as(id).isNull());
+        String charged = fee.equals("2") ? fee : chosen;
+        assertThat(shop(others(chosen).get(0)).order("tea")).isEqualTo(2);
+        awaitAllServe("[] [fee " + charged + ", tea] of 2");
     }
 
     @Test

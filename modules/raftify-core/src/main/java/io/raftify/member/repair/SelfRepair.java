@@ -16,6 +16,7 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.RepairEvent;
 import io.raftify.node.RepairSettings;
 import io.raftify.node.Role;
+import io.raftify.node.Referee;
 import io.raftify.node.StateMachine;
 import io.raftify.storage.RepairEvidence;
 import java.io.IOException;
@@ -100,7 +101,7 @@ public final class SelfRepair {
         this.diagnosis = new RepairDiagnosis(stateMachine);
         this.worker = MemberThreads.clock(settings.nodeId() + "-repair");
         this.trust = new Trust(settings, dataDir, stateMachine, runs);
-        this.trustCalls = new TrustCalls(settings, runs, evidence, this, trust);
+        this.trustCalls = new TrustCalls(settings, runs, evidence, this, trust, Referee.of(stateMachine));
     }
 
     /** Starts the member. Damage that can be repaired does not fail the start. */

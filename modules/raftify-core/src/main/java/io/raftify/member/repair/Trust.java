@@ -125,6 +125,9 @@ final class Trust {
                 throw new ProposalRejectedException("Nothing changed: " + blocked.getMessage() + ".");
             }
             boolean chosen = resumed || run.member().trust();
+            if (chosen) {
+                awaitWaitingPeers(run, peers);
+            }
             return repairAll(run, peers) || chosen;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -201,6 +204,18 @@ final class Trust {
         }
     }
 
+    /** A peer that has waited for a confirmed state learns of the choice from the log. It then serves, or finds that it has diverged. */
+    private void awaitWaitingPeers(MemberRuns.Run run, Map<String, Condition> peers) throws InterruptedException {
+        long deadline = System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos();
+        for (Map.Entry<String, Condition> peer : peers.entrySet()) {
+            while (peer.getValue() == Condition.WAITING && System.nanoTime() - deadline < 0) {
+                step = "is waiting until " + peer.getKey() + " continues with the chosen state";
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                peer.setValue(askDuringRepair(run, peer.getKey()));
+            }
+        }
+    }
+
     /** Returns whether a member was repaired. One that fails does not hold up the others. */
     private boolean repairAll(MemberRuns.Run run, Map<String, Condition> peers) throws InterruptedException {
         boolean repairs = peers.containsValue(Condition.DIVERGED);
@@ -267,12 +282,7 @@ final class Trust {
         long start = System.nanoTime();
         long heard = start;
         while (true) {
-            Condition now;
-            try {
-                now = ask(run, peer);
-            } catch (RepairBlockedException starting) {
-                now = Condition.REPAIRING;
-            }
+            Condition now = askDuringRepair(run, peer);
             if (now == Condition.SERVING) {
                 return true;
             } else if (now == Condition.UNREACHABLE) {
@@ -319,8 +329,16 @@ final class Trust {
         }
     }
 
+    private static Condition askDuringRepair(MemberRuns.Run run, String peer) throws InterruptedException {
+        try {
+            return ask(run, peer);
+        } catch (RepairBlockedException starting) {
+            return Condition.REPAIRING;
+        }
+    }
+
     private static Condition ask(MemberRuns.Run run, String peer) throws RepairBlockedException, InterruptedException {
-        ByteString answer = call(run, peer, MemberCall.TRUST_ASK, ByteString.EMPTY, ASK_TIMEOUT);
+        ByteString answer = call(run, peer, MemberCall.TRUST_ASK, TrustCalls.KNOWS_WAITING, ASK_TIMEOUT);
         return answer == null ? Condition.UNREACHABLE : Condition.valueOf(answer.toStringUtf8());
     }
 

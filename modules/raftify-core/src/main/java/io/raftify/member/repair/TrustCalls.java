@@ -9,6 +9,7 @@ import io.raftify.member.common.RepairBlockedException;
 import io.raftify.member.running.RunningMember;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.storage.OwnerOnly;
 import io.raftify.storage.RepairEvidence;
 import io.raftify.storage.table.SnapshotTables;
@@ -35,11 +36,16 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     /** Takes the place of the file in {@link MemberCall#TRUST_BEGIN} if a leader of preview 5 repairs its peers by itself. */
     private static final String AUTOMATIC = "automatic";
 
+    /** The payload of {@link MemberCall#TRUST_ASK} from a member that knows {@link Condition#WAITING}. Preview 6 sends none. */
+    static final ByteString KNOWS_WAITING = ByteString.copyFromUtf8("waiting");
+
     /** The answer to {@link MemberCall#TRUST_ASK}, which is sent by name. */
     enum Condition {
         SERVING,
         DIVERGED,
         REPAIRING,
+        /** Parked because no member has a confirmed state. It continues by itself once a state is chosen. */
+        WAITING,
         /** Failed or parked, which another state does not fix. */
         STOPPED,
         /** An operator's request to trust it is in progress. */
@@ -65,17 +71,19 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     private final RepairEvidence evidence;
     private final SelfRepair repair;
     private final Trust trust;
+    private final Referee referee;
     private final ExecutorService worker;
 
     /** Belongs to the worker. */
     private @Nullable Received receiving;
 
-    TrustCalls(RaftNodeSettings settings, MemberRuns runs, RepairEvidence evidence, SelfRepair repair, Trust trust) {
+    TrustCalls(RaftNodeSettings settings, MemberRuns runs, RepairEvidence evidence, SelfRepair repair, Trust trust, Referee referee) {
         this.settings = settings;
         this.runs = runs;
         this.evidence = evidence;
         this.repair = repair;
         this.trust = trust;
+        this.referee = referee;
         this.worker = MemberThreads.pool(settings.nodeId() + "-trust-calls", 1, 8);
     }
 
@@ -101,7 +109,11 @@ final class TrustCalls implements MemberTransport.InboundHandler {
                     if (kind != MemberCall.TRUST_ASK) {
                         transfer(peer, kind, new DataInputStream(payload.newInput()));
                     }
-                    responder.answer(ByteString.copyFromUtf8(condition().name()));
+                    Condition condition = condition();
+                    if (condition == Condition.WAITING && !payload.equals(KNOWS_WAITING)) {
+                        condition = Condition.STOPPED;
+                    }
+                    responder.answer(ByteString.copyFromUtf8(condition.name()));
                 } catch (RepairBlockedException blocked) {
                     responder.refuse(String.valueOf(blocked.getMessage()));
                 } catch (IOException | RuntimeException failure) {
@@ -124,6 +136,8 @@ final class TrustCalls implements MemberTransport.InboundHandler {
         if (trust.isChosen()) {
             return Condition.CHOSEN;
         }
+        // Asked before and after the status, because the wait can begin or end in between.
+        boolean waited = referee.canBeTrusted();
         NodeStatus status = member.status();
         if (status.failure() != null) {
             return Condition.STOPPED;
@@ -131,7 +145,10 @@ final class TrustCalls implements MemberTransport.InboundHandler {
         if (member.divergence() != null) {
             return Condition.DIVERGED;
         }
-        return status.parked() != null ? Condition.STOPPED : Condition.SERVING;
+        if (status.parked() == null) {
+            return Condition.SERVING;
+        }
+        return waited || referee.canBeTrusted() ? Condition.WAITING : Condition.STOPPED;
     }
 
     private void transfer(String peer, int kind, DataInputStream in)
