@@ -9,6 +9,7 @@ import io.raftify.node.StateMachine;
 import io.raftify.storage.MemberStore;
 import io.raftify.test.network.InProcessNetwork;
 import io.raftify.transport.MemberTransport;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class InProcessMember {
 
     private final RaftNode node;
+    private final @Nullable Path dataDir;
     private volatile @Nullable CrashableStore store;
     private volatile @Nullable MemberTransport transport;
 
@@ -27,6 +29,7 @@ final class InProcessMember {
     }
 
     InProcessMember(RaftNodeSettings settings, StateMachine stateMachine, InProcessNetwork network, TestTime time) {
+        this.dataDir = settings.dataDir();
         this.node = new MemberParts(
                         this::open,
                         given -> connect(network.transport(given)),
@@ -70,6 +73,11 @@ final class InProcessMember {
      * synced is not lost, which only a loss of power would do.
      */
     void crash() {
+        crash(() -> {});
+    }
+
+    /** Like {@link #crash()}. The second step frees whatever else belongs to the member, and its writes are lost too. */
+    void crash(Runnable closeApplication) {
         // First the network, so that a leader cannot ask another to take over, as it does in closing.
         MemberTransport network = transport;
         if (network != null) {
@@ -79,11 +87,15 @@ final class InProcessMember {
         if (disk != null) {
             disk.crash();
         }
+        // No answer leaves the member any more, so these files have all that was written before any answer.
+        FrozenFiles files = new FrozenFiles(dataDir);
         node.close();
         if (disk != null) {
             // A member that is still in a command keeps its data directory locked, which the end of a process would
             // not.
             disk.close();
         }
+        closeApplication.run();
+        files.restore();
     }
 }

@@ -228,8 +228,8 @@ public final class RaftCluster {
 
     /**
      * Ends nodes, all at once, as nearly as one can within a JVM as {@code kill -9} would: a node's connections break,
-     * leadership is not handed over, and what waits to be written to its log never is. What was synced is there after a
-     * {@link #restart}; in memory, nothing is.
+     * leadership is not handed over, and what waits to be written to its log or its replay record never is. A snapshot in progress is
+     * lost. What was synced is there after a {@link #restart}; in memory, nothing is.
      *
      * <p>Then its context is closed, since its threads and ports are this JVM's: so beans are destroyed, as they would not
      * be, but find a member that takes no calls. Nothing is torn in the middle of a write, and nothing that the system

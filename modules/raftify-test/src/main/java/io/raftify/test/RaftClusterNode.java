@@ -134,8 +134,7 @@ public final class RaftClusterNode {
             absence = "was killed";
             context = null;
             endpoint.crash();
-            victim.crash();
-            running.close();
+            victim.crash(running::close);
         }
     }
 

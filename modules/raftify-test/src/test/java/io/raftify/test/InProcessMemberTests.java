@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.Ledger;
+import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.node.StateMachine;
+import io.raftify.node.StateSnapshot;
+import io.raftify.node.StoredSnapshot;
 import io.raftify.storage.TermAndVote;
 import io.raftify.storage.memory.InMemoryMemberStore;
 import io.raftify.test.network.InProcessNetwork;
@@ -20,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -167,6 +172,54 @@ class InProcessMemberTests {
         assertThat(new TermAndVote(disk).getTerm()).isEqualTo(1);
         assertThat(disk.log().getFirstLogIndex()).isEqualTo(1);
         assertThat(disk.record("a record")).isNull();
+    }
+
+    @Test
+    void aSnapshotThatIsBeingWrittenIsLostInACrash() throws Exception {
+        RaftNodeSettings settings = RaftNodeSettings.builder()
+                .nodeId("m1")
+                .dataDir(directory)
+                .peer("m1", new PeerAddress("in-process", 1))
+                .build();
+        CountDownLatch writing = new CountDownLatch(1);
+        InProcessMember member = new InProcessMember(settings, new SlowSnapshots(writing), network);
+        members.put("m1", member);
+        member.node().start();
+        write("one");
+        var unused = member.node().snapshot();
+        assertThat(writing.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+        member.crash();
+
+        assertThat(directory.resolve("snapshots")).isDirectoryNotContaining("glob:**/snapshot_*");
+    }
+
+    /** Finishes a snapshot only after its member has crashed. */
+    private final class SlowSnapshots implements StateMachine {
+
+        private final CountDownLatch writing;
+
+        SlowSnapshots(CountDownLatch writing) {
+            this.writing = writing;
+        }
+
+        @Override
+        public byte[] apply(CommittedCommand command) {
+            return command.bytes();
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            RaftNode node = members.get("m1").node();
+            return out -> {
+                writing.countDown();
+                await().atMost(SOON).until(() -> node.status().failure() != null);
+                out.write(1);
+            };
+        }
+
+        @Override
+        public void restore(StoredSnapshot snapshot) {}
     }
 
     @Test

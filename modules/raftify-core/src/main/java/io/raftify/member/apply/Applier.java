@@ -592,6 +592,10 @@ public final class Applier {
         try {
             SnapshotFile.write(file, fixed, checkpoints::check);
             long size = Files.size(file) + (checkpoint == null ? 0 : checkpoint.write(file));
+            String failure = failStop.reason();
+            if (failure != null) {
+                throw new IOException("this member has stopped taking part: " + failure);
+            }
             commit.run();
             if (checkpoint != null) {
                 tables.committed(checkpoint);
