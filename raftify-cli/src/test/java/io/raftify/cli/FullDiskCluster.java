@@ -62,7 +62,7 @@ final class FullDiskCluster {
         eventually().ignoreExceptions().until(() -> orders().size() == 0);
     }
 
-    private void start(String name, String... arguments) {
+    void start(String name, String... arguments) {
         members.put(
                 name,
                 new WebMember(new SpringApplicationBuilder(Application.class)

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -184,6 +186,66 @@ class FullDiskTests {
 
         cluster.awaitSpaceOnAll();
         add(cluster.orders());
+    }
+
+    @Test
+    void aFollowerInstallsASnapshotWithinTheOpenReserve() throws Exception {
+        cluster.start(root, 3, 96, "raftify.storage.min-free-space=64MB");
+        add(cluster.orders());
+        cluster.awaitSpaceOnAll();
+        long stoppedAt = node("n3").status().lastIndex();
+        cluster.member("n3").close();
+        List<RaftNode> running = List.of(node("n1"), node("n2"));
+        eventually().until(() -> {
+            retry(() -> cluster.orders().add(1, TEXT));
+            running.forEach(node -> node.snapshot().join());
+            return running.stream().allMatch(node -> node.status().firstIndex() > stoppedAt + 10);
+        });
+        // Less than a quarter of the reserve, which a snapshot may use only while the reserve is open.
+        cluster.disk("n3").leave(12 << 20);
+        cluster.member("n1").succeeds("reserve", "orders.clear");
+
+        cluster.start("n3");
+
+        Orders ofThird = cluster.member("n3").context().getBean(Orders.class);
+        eventually().until(() -> node("n3").status().snapshotIndex() > stoppedAt);
+        assertThat(ofThird.size()).isEqualTo(cluster.orders().size());
+        assertThat(node("n3").status().failure()).isNull();
+    }
+
+    /** Under load, a member of another build is almost never confirmed. It can compact its log only after the next seal. */
+    @Test
+    void anUnconfirmedFollowerStoresTheSealThatLetsItCompactItsLog() throws Exception {
+        cluster.start(root, 3, 128, "raftify.storage.min-free-space=32MB");
+        add(cluster.orders());
+        cluster.restart("n3", "--raftify.deployment.revision=2");
+        for (int i = 0; i < 60; i++) {
+            retry(() -> cluster.orders().thin(0, 0, TEXT.repeat(500)));
+        }
+        cluster.awaitSpaceOnAll();
+        AtomicBoolean loading = new AtomicBoolean(true);
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    while (loading.get()) {
+                        retry(() -> cluster.orders().add(1, "order"));
+                    }
+                },
+                task -> new Thread(task).start());
+
+        try {
+            // Less than half of the reserve, so that it stores no further entries unless it waits for a seal.
+            cluster.disk("n3").leave(14 << 20);
+            eventually().until(() -> cluster.disk("n3").free() > 32 << 20);
+        } finally {
+            loading.set(false);
+        }
+
+        load.join();
+        cluster.awaitSpaceOnAll();
+    }
+
+    private RaftNode node(String name) {
+        return cluster.member(name).context().getBean(RaftNode.class);
     }
 
     private RaftNode node() {

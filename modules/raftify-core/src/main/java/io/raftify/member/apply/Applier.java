@@ -506,6 +506,11 @@ public final class Applier {
         return snapshotPostponed;
     }
 
+    /** Whether only a missing confirmation keeps the state from being written as a snapshot. */
+    boolean awaitsSeal() {
+        return parking.parked() != null ? parking.lastingRefusal() == null : !referee.maySnapshot();
+    }
+
     /** Throws unless the state may be written as a snapshot. */
     void requireStorable() throws IOException {
         String parked = parking.refusal();

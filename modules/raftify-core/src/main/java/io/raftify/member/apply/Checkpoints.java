@@ -323,6 +323,12 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
+    public void checkLoad() throws IOException {
+        room.checkForLoad();
+        progressAt = System.nanoTime();
+    }
+
+    @Override
     public void checkMerge() throws IOException {
         if (room.tablesMayGrow(space().freeBytes())) {
             storedWhenFull = -1;

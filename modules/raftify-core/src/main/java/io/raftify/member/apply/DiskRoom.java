@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * room, the leader refuses commands for all. What is kept free is for what must be written all the same: terms and votes,
  * what was under way, and the first entry of a leader's term, without which nothing could be read. Below half of it
  * a follower takes no commands from the leader; below a quarter, no snapshot is written, neither an own one nor the leader's.
+ * A follower that needs a seal before it may write a snapshot takes entries for longer, because the seal is among them.
  *
  * <p>When it gets short because of the log, a snapshot is due, and with it the log becomes shorter.
  *
@@ -98,6 +99,10 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** What is kept free, less the share of the table file's free pages. */
     private volatile long kept;
 
+    /** What the log may take while a snapshot waits for a seal. */
+    private volatile long leftForSeal;
+
+    private volatile boolean awaitsSeal;
     private volatile boolean logRetained;
 
     /** Bytes of commands since the last look. */
@@ -152,6 +157,9 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         if (leftInReserve > 0) {
             reserveLeftAt = System.nanoTime();
         }
+        // The snapshot keeps a quarter of the space between its own limit and the one for entries.
+        long leastForEntries = diskReserve.isOpen() ? leastForChosenCommands() : needed / 2;
+        leftForSeal = forLog - leastForSnapshots() - (leastForEntries - leastForSnapshots()) / 4;
         long missing = forLog < needed ? needed - free : 0;
         if (attached != null && free < ENDLESS) {
             long spare = attached.measured(free);
@@ -289,6 +297,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         logRetained = retained;
     }
 
+    /** Whether this member may write a snapshot, and so compact its log, only after a seal has confirmed its state. */
+    void awaitsSeal(boolean awaits) {
+        awaitsSeal = awaits;
+    }
+
     @Override
     public long left() {
         return left;
@@ -334,15 +347,16 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         boolean refused = switch (request.kind()) {
             case TAKE_OVER -> true;
             case INSTALL_SNAPSHOT -> severe;
-            case APPEND -> request.bringsCommands() && (severe || (now.severe && !leavesLastPart(request.bytes())));
+            case APPEND -> request.bringsCommands() && now.severe && !takeForEntries(request.bytes(), severe);
             case PRE_VOTE, VOTE, SNAPSHOT_PART -> false;
         };
         return refused ? now.reason : null;
     }
 
     /** Whether a follower can still write a snapshot after it has stored these bytes and the others since the last look. */
-    private boolean leavesLastPart(long bytes) {
-        if (taken.addAndGet(bytes) <= leftInReserve + (leastForChosenCommands() - leastForSnapshots()) / 2) {
+    private boolean takeForEntries(long bytes, boolean severe) {
+        long allowed = severe ? -1 : leftInReserve + (leastForChosenCommands() - leastForSnapshots()) / 2;
+        if (taken.addAndGet(bytes) <= (awaitsSeal ? Math.max(allowed, leftForSeal) : allowed)) {
             return true;
         }
         taken.addAndGet(-bytes);
@@ -361,15 +375,20 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         return null;
     }
 
-    /** Ignores an open reserve. It may close during the installation, and a member that cannot finish one stops. */
+    /** Asked before a received snapshot replaces the member's own. From then on, {@link #checkForLoad} applies. */
     void checkForTables(long bytes) throws IOException {
         long free = free();
-        long needed = bytes + Math.max(kept / 4, lastPart());
+        long needed = bytes + leastForSnapshots();
         if (free < needed) {
             throw new IOException("Installing the snapshot needs " + (mebibytes(needed) + 1)
                     + " MiB of free space, but " + directory + " has only " + mebibytes(free)
                     + " MiB. Free or add space.");
         }
+    }
+
+    /** Asked while a snapshot's tables are loaded. A member that cannot finish that stops, so the reserve counts as open. */
+    void checkForLoad() throws IOException {
+        requireFree(lastPart() / 2);
     }
 
     /** Asked between the parts of a snapshot. */

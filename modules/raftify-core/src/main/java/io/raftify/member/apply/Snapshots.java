@@ -75,6 +75,7 @@ public final class Snapshots {
     /** To be called some times a second. May block on the disk. */
     public void look() {
         lookDue.set(false);
+        room.awaitsSeal(room.refusal() != null && applier.awaitsSeal());
         if (wanted.isEmpty() && !applier.isSnapshotDue() || !underWay.compareAndSet(false, true)) {
             return;
         }

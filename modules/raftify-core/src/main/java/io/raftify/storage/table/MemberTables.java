@@ -35,6 +35,11 @@ public final class MemberTables implements AutoCloseable {
         @Override
         default void check() throws IOException {}
 
+        /** Like {@link #check}, while the tables of a snapshot are loaded. */
+        default void checkLoad() throws IOException {
+            check();
+        }
+
         /** Like {@link #check}, before a transaction of a merge, which can reuse free pages. */
         default void checkMerge() throws IOException {
             check();
@@ -203,7 +208,7 @@ public final class MemberTables implements AutoCloseable {
                 .forEach(TableDirectory::delete);
         Checkpoint restored;
         try {
-            restored = manifest.equals(Manifest.EMPTY) ? null : next.restore(manifest, rows);
+            restored = manifest.equals(Manifest.EMPTY) ? null : next.restore(manifest, rows, owner::checkLoad);
             next.restoreLoads().begin(manifest);
             restorer.restore(next);
             next.requireOpen();

@@ -55,7 +55,7 @@ final class TableSet implements StateTables {
     }
 
     /** Fills this new set from a snapshot. Returns the checkpoint whose merge may have to be completed. */
-    Checkpoint restore(Manifest manifest, Rows rows) throws IOException {
+    Checkpoint restore(Manifest manifest, Rows rows, RoomCheck room) throws IOException {
         Map<Long, Table> byId = new HashMap<>();
         manifest.tables().forEach((name, id) -> {
             table(name).reset(id, true);
@@ -67,7 +67,7 @@ final class TableSet implements StateTables {
                             rows.logged("Loading the tables into " + directory.path()),
                             Generation.NO_CHECKPOINT,
                             manifest.nextTable(),
-                            directory.room());
+                            room);
         } else {
             synchronized (opening) {
                 requireOpen();

@@ -1,6 +1,7 @@
 package io.raftify.member.apply;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RoomForTablesTests {
 
     @Test
-    void aReceivedSnapshotNeedsTheSpaceThatTheClosedReserveKeeps(@TempDir Path dataDir) throws IOException {
+    void aReceivedSnapshotMayUseTheOpenReserveAndIsLoadedAlthoughThatCloses(@TempDir Path dataDir) throws IOException {
         // A snapshot must leave a quarter of the closed reserve free, and 1/32 of the open one.
         long reserveMebibytes = 12 * (Files.getFileStore(dataDir).getUsableSpace() >> 20);
         RaftNodeSettings settings = RaftNodeSettings.builder()
@@ -37,11 +38,16 @@ class RoomForTablesTests {
                     },
                     store,
                     List::of);
-            room.reserve().open(Set.of(), Duration.ofHours(1), 1);
-
             assertThatIOException()
                     .isThrownBy(() -> room.checkForTables(100))
                     .withMessageContaining("needs " + (reserveMebibytes / 4 + 1) + " MiB of free space");
+
+            room.reserve().open(Set.of(), Duration.ofHours(1), 1);
+            assertThatNoException().isThrownBy(() -> room.checkForTables(100));
+
+            room.reserve().open(Set.of(), Duration.ZERO, 2);
+            assertThatNoException().isThrownBy(room::checkForLoad);
+            assertThatIOException().isThrownBy(room::checkForSnapshot);
         }
     }
 }
