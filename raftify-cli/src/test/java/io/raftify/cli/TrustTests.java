@@ -320,7 +320,8 @@ class TrustTests {
 
     /** With the node id as the fee, the other members also differ from the chosen one. */
     @ParameterizedTest
-    @CsvSource({"2, true, true", "2, false, true", "${raftify.node-id}, false, true", "${raftify.node-id}, true, false"})
+    @CsvSource({"2, true, true", "2, false, true", "${raftify.node-id}, false, true", "${raftify.node-id}, true, false"
+    })
     @Tag("slow")
     void trustSucceedsWhenAllMembersAreParkedWithoutAConfirmedState(String fee, boolean leading, boolean copying)
             throws IOException {
@@ -335,8 +336,12 @@ class TrustTests {
         }
         properties.addAll(List.of("--shop.fee=" + fee, "--raftify.deployment.revision=2"));
         start(List.copyOf(ports.keySet()));
-        PATIENTLY.until(() -> running.keySet().stream().allMatch(id -> status(id).parked() != null));
-        String chosen = ports.keySet().stream().filter(id -> status(id).leading() == leading).findFirst().orElse("n1");
+        PATIENTLY.until(
+                () -> running.keySet().stream().allMatch(id -> status(id).parked() != null));
+        String chosen = ports.keySet().stream()
+                .filter(id -> status(id).leading() == leading)
+                .findFirst()
+                .orElse("n1");
 
         assertThat(trust(chosen).out()).contains("All members serve");
 

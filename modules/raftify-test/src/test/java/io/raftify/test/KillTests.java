@@ -1,6 +1,5 @@
 package io.raftify.test;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +9,6 @@ import io.raftify.node.RaftNodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -23,41 +21,44 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 @RaftClusterTest(nodes = 1)
 class KillTests {
 
-    private static final String LATE = "written while closing";
+    private static final String LATE = "written-while-closing";
 
     RaftCluster cluster;
 
     @Test
-    void whatIsWrittenToTheReplayRecordAfterAKillIsLost() {
+    void changesOfTheReplayRecordAfterAKillAreLost() {
         RaftClusterNode node = cluster.leader();
-        Path record = appendWhileClosing(node, "killed");
+        Path record = moveWhileClosing(node, "killed", "kill-" + LATE);
 
         cluster.kill(node);
 
-        assertThat(record).content(ISO_8859_1).isNotEmpty().doesNotContain(LATE);
+        assertThat(record).isNotEmptyFile();
+        assertThat(record.resolveSibling("kill-" + LATE)).doesNotExist();
         cluster.restart(node);
         assertThat(node.bean(Stock.class).available("killed")).isOne();
     }
 
     @Test
-    void whatIsWrittenToTheReplayRecordDuringAStopIsKept() {
+    void changesOfTheReplayRecordDuringAStopAreKept() {
         RaftClusterNode node = cluster.leader();
-        Path record = appendWhileClosing(node, "stopped");
+        Path record = moveWhileClosing(node, "stopped", "stop-" + LATE);
 
         cluster.stop(node);
 
-        assertThat(record).content(ISO_8859_1).contains(LATE);
+        assertThat(record.resolveSibling("stop-" + LATE)).isNotEmptyFile();
     }
 
-    /** The write stands for the flush of the record's buffer, which a test cannot keep full until the kill. */
-    private static Path appendWhileClosing(RaftClusterNode node, String thing) {
-        Path directory = requireNonNull(node.bean(RaftNodeSettings.class).dataDir()).resolve(DataLayout.REPLAY);
+    /** The move stands for the flush of the record's buffer, which a test cannot keep full until the kill. */
+    private static Path moveWhileClosing(RaftClusterNode node, String thing, String newName) {
+        Path directory =
+                requireNonNull(node.bean(RaftNodeSettings.class).dataDir()).resolve(DataLayout.REPLAY);
         node.bean(Stock.class).add(thing, 1);
         Path record = await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .until(() -> newestFile(directory), file -> file.toFile().length() > 0);
-        DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) node.context().getAutowireCapableBeanFactory();
-        beans.registerDisposableBean("lateWrite", () -> Files.writeString(record, LATE, StandardOpenOption.APPEND));
+        DefaultSingletonBeanRegistry beans =
+                (DefaultSingletonBeanRegistry) node.context().getAutowireCapableBeanFactory();
+        beans.registerDisposableBean("lateWrite", () -> Files.move(record, record.resolveSibling(newName)));
         return record;
     }
 

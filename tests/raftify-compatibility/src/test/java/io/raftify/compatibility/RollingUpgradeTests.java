@@ -140,7 +140,9 @@ class RollingUpgradeTests {
             member.call("POST", "/features/during");
 
             JsonNode status = member.call("GET", "/actuator/raft");
-            assertThat(status.required("warnings").has(DeploymentStatus.WARNING)).as("%s", status).isFalse();
+            assertThat(status.required("warnings").has(DeploymentStatus.WARNING))
+                    .as("%s", status)
+                    .isFalse();
         }
     }
 

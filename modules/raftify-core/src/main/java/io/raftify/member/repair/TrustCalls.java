@@ -77,7 +77,13 @@ final class TrustCalls implements MemberTransport.InboundHandler {
     /** Belongs to the worker. */
     private @Nullable Received receiving;
 
-    TrustCalls(RaftNodeSettings settings, MemberRuns runs, RepairEvidence evidence, SelfRepair repair, Trust trust, Referee referee) {
+    TrustCalls(
+            RaftNodeSettings settings,
+            MemberRuns runs,
+            RepairEvidence evidence,
+            SelfRepair repair,
+            Trust trust,
+            Referee referee) {
         this.settings = settings;
         this.runs = runs;
         this.evidence = evidence;
