@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -216,31 +217,35 @@ class FullDiskTests {
     /** Under load, a member of another build is almost never confirmed. It can compact its log only after the next seal. */
     @Test
     void anUnconfirmedFollowerStoresTheSealThatLetsItCompactItsLog() throws Exception {
-        cluster.start(root, 3, 128, "raftify.storage.min-free-space=32MB");
+        cluster.start(root, 3, 48, SMALL_RESERVE);
         add(cluster.orders());
         cluster.restart("n3", "--raftify.deployment.revision=2");
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 14; i++) {
             retry(() -> cluster.orders().thin(0, 0, TEXT.repeat(500)));
         }
         cluster.awaitSpaceOnAll();
         AtomicBoolean loading = new AtomicBoolean(true);
-        CompletableFuture<Void> load = CompletableFuture.runAsync(
-                () -> {
-                    while (loading.get()) {
-                        retry(() -> cluster.orders().add(1, "order"));
-                    }
-                },
-                task -> new Thread(task).start());
+        Runnable caller = () -> {
+            while (loading.get()) {
+                retry(() -> cluster.orders().add(1, "order"));
+            }
+        };
+        List<CompletableFuture<Void>> callers = IntStream.range(0, 8)
+                .mapToObj(unused -> CompletableFuture.runAsync(caller, task -> new Thread(task).start()))
+                .toList();
 
         try {
-            // Less than half of the reserve, so that it stores no further entries unless it waits for a seal.
-            cluster.disk("n3").leave(14 << 20);
-            eventually().until(() -> cluster.disk("n3").free() > 32 << 20);
+            long loadedFrom = node("n3").status().lastIndex();
+            eventually().until(() -> node("n3").status().lastIndex() > loadedFrom + 100);
+            assertThat(node("n3").status().storage().sizeBytes()).isGreaterThan(6 << 20);
+            // One write leaves less than half of the reserve, so the member has no time to compact its log before.
+            cluster.disk("n3").take(cluster.disk("n3").free() - (3_800 << 10));
+            eventually().until(() -> cluster.disk("n3").free() > 8 << 20);
         } finally {
             loading.set(false);
         }
 
-        load.join();
+        callers.forEach(CompletableFuture::join);
         cluster.awaitSpaceOnAll();
     }
 
