@@ -547,7 +547,7 @@ public final class Agreement {
                 claim(),
                 leaving,
                 leads() ? wait : null,
-                new Preparation(replays(), kept, leads() ? switches.rehearsal() : 0),
+                new Preparation(true, replays(), kept, leads() ? switches.rehearsal() : 0),
                 promise());
     }
 
@@ -798,7 +798,7 @@ public final class Agreement {
         if (waitsFor() != Wait.SWITCH) {
             return false;
         }
-        boolean accepted = leads() || (leader != null && leader.preparation().replays());
+        boolean accepted = leads() || (leader != null && leader.preparation().rehearses());
         return !(accepted && replays() && buildOfQuorum(currentVoters()) == build);
     }
 
@@ -1251,7 +1251,7 @@ public final class Agreement {
         long rehearsal = switches.rehearsal();
         if (rehearsal != 0
                 && count(current, willing.and(voter -> voter.preparation().kept() >= rehearsal)) >= quorum()) {
-            switches.rehearsed(now);
+            switches.rehearsed(now, count(current, willing.and(voter -> voter.preparation().rehearses())) >= quorum());
         }
         if (!switches.pauses(now)) {
             switches.rehearseIfDue(index, now);

@@ -73,6 +73,7 @@ final class Member {
     private long now;
     private Sickness sickness = Sickness.NONE;
     private int writeMillis;
+    private boolean rehearses = true;
 
     /** What results that vary have added to the running hash. A seal replaces it by the leader's. */
     private long variation;
@@ -714,11 +715,36 @@ final class Member {
             unannouncedPromise = false;
             step(new Event.Promised(promised));
         }
-        Report report = rules().report();
+        Report report = rehearses ? rules().report() : withoutRehearsal(rules().report());
         if (!report.equals(announced[0])) {
             System.arraycopy(announced, 0, announced, 1, REPORTS_IN_FLIGHT - 1);
             announced[0] = report;
         }
+    }
+
+    /** From now on, this member sends and reads reports without the fields that preview 6 lacks. */
+    void reportLikePreviewSix() {
+        rehearses = false;
+    }
+
+    private static Report withoutRehearsal(Report own) {
+        return new Report(
+                own.member(),
+                own.build(),
+                own.standing(),
+                own.index(),
+                own.term(),
+                own.sealedMark(),
+                own.stored(),
+                own.complete(),
+                own.prepared(),
+                own.vote(),
+                own.wantsSeal(),
+                own.claim(),
+                own.leaving(),
+                own.waitsFor(),
+                new Report.Preparation(false, false, own.sealedMark(), 0),
+                null);
     }
 
     /** Receives one of a peer's last reports, or notices that the peer is unreachable. Returns whether that was news. */
@@ -729,7 +755,11 @@ final class Member {
         }
         heard[peer.number] = news;
         cluster.countIf(age > 0, Reached.STALE_REPORT);
-        step(news instanceof Report report ? new Event.Heard(report) : new Event.Silent(peer.name()));
+        if (news instanceof Report report) {
+            step(new Event.Heard(rehearses ? report : withoutRehearsal(report)));
+        } else {
+            step(new Event.Silent(peer.name()));
+        }
         cluster.checker().compares(this);
         return true;
     }
