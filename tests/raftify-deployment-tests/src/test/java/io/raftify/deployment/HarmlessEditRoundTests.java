@@ -42,7 +42,8 @@ class HarmlessEditRoundTests {
                 for (int restart = 0; restart < RESTARTS; restart++) {
                     traffic.awaitServing();
                     // The second of these builds can be a rollback to the first.
-                    restartAll(cluster, random, revision(restart == 1 && random.nextBoolean() ? "" : "edit-" + restart));
+                    restartAll(
+                            cluster, random, revision(restart == 1 && random.nextBoolean() ? "" : "edit-" + restart));
                 }
                 traffic.awaitServing();
                 deployBesideAFullDisk(cluster, traffic, random);
@@ -81,7 +82,9 @@ class HarmlessEditRoundTests {
             member.drainAndTerminate();
             member.process.awaitExit();
             member.start(
-                    member.build(), revision("last"), "raftify.storage.min-free-space=" + (full ? reserve + "B" : "64MB"));
+                    member.build(),
+                    revision("last"),
+                    "raftify.storage.min-free-space=" + (full ? reserve + "B" : "64MB"));
             cluster.awaitReady(member);
         }
         traffic.awaitServing();

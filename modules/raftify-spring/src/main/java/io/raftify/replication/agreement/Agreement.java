@@ -1251,7 +1251,8 @@ public final class Agreement {
         long rehearsal = switches.rehearsal();
         if (rehearsal != 0
                 && count(current, willing.and(voter -> voter.preparation().kept() >= rehearsal)) >= quorum()) {
-            switches.rehearsed(now, count(current, willing.and(voter -> voter.preparation().rehearses())) >= quorum());
+            switches.rehearsed(
+                    now, count(current, willing.and(voter -> voter.preparation().rehearses())) >= quorum());
         }
         if (!switches.pauses(now)) {
             switches.rehearseIfDue(index, now);

@@ -320,7 +320,7 @@ public final class QueryCaller {
 
         private @Nullable Object unlessInDoubt(Reading<Throwable> work, Runnable started) throws Throwable {
             return gate.query(wanted, left(), () -> {
-                if (!ofLibrary && !gate.exposure().releaseState(isCurrent())) {
+                if (!ofLibrary && !gate.exposure().releaseState(isCurrent(), left())) {
                     return IN_DOUBT;
                 }
                 started.run();

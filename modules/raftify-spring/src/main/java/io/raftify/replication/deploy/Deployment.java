@@ -129,7 +129,7 @@ public final class Deployment implements Referee, AutoCloseable {
                                     ? "Retry, or ask the leader."
                                     : shell.waitsFor().message();
                 },
-                state.exposureLimit()::admit);
+                state.exposureLimit());
         exposure.compareWith(shell.answers::areCompared);
         trustReplay(shell, 0);
         watching.wake();

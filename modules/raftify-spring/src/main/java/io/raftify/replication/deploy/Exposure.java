@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class Exposure {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How long an outcome, an event or an effect waits for a write of another thread. It is then tried again later. */
+    private static final Duration WRITE_WAIT = Duration.ofSeconds(1);
 
     /** How long the next entry waits for the queries that a seal has let through. */
     private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,7 +43,7 @@ public final class Exposure {
     /** The last command that has had the state lock. The one in {@link #lastCommand} may still wait for that lock. */
     private volatile long lastChange;
 
-    private volatile LongPredicate limit = command -> true;
+    private volatile @Nullable ExposureLimit limit;
     private volatile Runnable wake = () -> {};
     private volatile Supplier<@Nullable String> obstacle = () -> null;
     private volatile Supplier<String> cause = () -> "";
@@ -59,9 +61,8 @@ public final class Exposure {
      * @param wake is told that a query waits or has started
      * @param obstacle gives the reason why waiting is of no use, or null
      * @param cause says what the member waits for
-     * @param limit see {@link ExposureLimit#admit}
      */
-    void connect(Runnable wake, Supplier<@Nullable String> obstacle, Supplier<String> cause, LongPredicate limit) {
+    void connect(Runnable wake, Supplier<@Nullable String> obstacle, Supplier<String> cause, ExposureLimit limit) {
         this.limit = limit;
         this.wake = wake;
         this.obstacle = obstacle;
@@ -112,14 +113,31 @@ public final class Exposure {
 
     /** The same, for a caller that then lets them out. The member first records that it has done so. */
     public boolean release(long command) {
-        return mayExpose(command) && limit.test(command);
+        return mayExpose(command) && isAdmitted(command, WRITE_WAIT);
     }
 
-    /** Like {@link #mayRead}, for a query that then reads. The caller must hold the state lock. */
-    public boolean releaseState(boolean current) {
+    /**
+     * Like {@link #mayRead}, for a query that then reads. The caller must hold the state lock.
+     *
+     * @throws ReadUnavailableException if the member cannot record that within the timeout
+     */
+    public boolean releaseState(boolean current, Duration timeout) {
+        if (!mayRead(current)) {
+            return false;
+        }
         // Without standbys, a weaker query may read a state that is not confirmed, and that never counts.
         long command = lastChange;
-        return mayRead(current) && (!mayExpose(command) || limit.test(command));
+        if (mayExpose(command) && !isAdmitted(command, timeout)) {
+            throw new ReadUnavailableException(
+                    "The query was not answered, because this member cannot write its replay record. Ask another member, and check"
+                            + " this member's disk.");
+        }
+        return true;
+    }
+
+    private boolean isAdmitted(long command, Duration timeout) {
+        ExposureLimit connected = limit;
+        return connected == null || connected.admit(command, timeout);
     }
 
     /**

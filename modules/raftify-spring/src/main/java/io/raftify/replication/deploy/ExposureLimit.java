@@ -1,5 +1,6 @@
 package io.raftify.replication.deploy;
 
+import java.time.Duration;
 import java.util.Collection;
 
 /**
@@ -16,8 +17,13 @@ public interface ExposureLimit {
      */
     long open(boolean emptyLog);
 
-    /** Makes sure that the limit covers that command, which is about to leave the member. Returns false if the command has to stay. */
-    boolean admit(long command);
+    /**
+     * Makes sure that the limit covers that command, which is about to leave the member.
+     *
+     * @param timeout how long to wait for the write of another thread
+     * @return false if the command has to stay
+     */
+    boolean admit(long command, Duration timeout);
 
     /** The state was replaced by one that ends with that command. */
     void replaced(long command);

@@ -149,7 +149,8 @@ final class Messages {
     private static Report.Preparation preparationOf(StandingReport sent) {
         StandingReport.Preparation preparation = sent.getPreparation();
         return sent.hasPreparation()
-                ? new Report.Preparation(true, preparation.getReplays(), preparation.getKept(), preparation.getRehearsal())
+                ? new Report.Preparation(
+                        true, preparation.getReplays(), preparation.getKept(), preparation.getRehearsal())
                 : new Report.Preparation(false, false, sent.getSealedMark(), 0);
     }
 

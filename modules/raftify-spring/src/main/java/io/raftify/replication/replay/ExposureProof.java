@@ -4,12 +4,15 @@ import io.raftify.replication.deploy.ExposureLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +46,9 @@ final class ExposureProof implements ExposureLimit {
     private final @Nullable ExposureFile file;
     private final String boot;
     private final LongSupplier writeRecord;
+
+    /** A disk that hangs blocks only the caller that holds this lock. The others give up at their deadlines. */
+    private final Lock writing = new ReentrantLock();
 
     /** The commands up to this one may leave the member without a further write. */
     private final AtomicLong covered = new AtomicLong();
@@ -128,7 +134,7 @@ final class ExposureProof implements ExposureLimit {
     }
 
     @Override
-    public boolean admit(long command) {
+    public boolean admit(long command, Duration timeout) {
         if (command <= covered.get()) {
             return true;
         }
@@ -136,7 +142,24 @@ final class ExposureProof implements ExposureLimit {
         while (settled < command && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return cover(command, writeRecord.getAsLong());
+        if (!awaitTurn(timeout)) {
+            return false;
+        }
+        try {
+            return command <= covered.get() || cover(command, writeRecord.getAsLong());
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private boolean awaitTurn(Duration timeout) {
+        try {
+            // The first attempt ignores an interrupt that was pending before the call.
+            return writing.tryLock() || writing.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private synchronized boolean cover(long command, long written) {

@@ -11,10 +11,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +66,7 @@ class ExposureProofTests {
         }
 
         Run answers(long command) {
-            assertThat(applies(command).proof.admit(command)).isTrue();
+            assertThat(applies(command).proof.admit(command, Duration.ZERO)).isTrue();
             return this;
         }
 
@@ -90,7 +93,7 @@ class ExposureProofTests {
     void stoppedMemberProvesItAfterABootButOnlyForThatStop() throws IOException {
         Run first = new Run(BOOT).caughtUpAt(0).answers(5);
         first.stop();
-        assertThat(first.applies(6).proof.admit(6)).isFalse();
+        assertThat(first.applies(6).proof.admit(6, Duration.ZERO)).isFalse();
 
         assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(5);
         assertThat(new Run("third boot").earlier()).isEqualTo(UNLIMITED);
@@ -120,9 +123,30 @@ class ExposureProofTests {
         Run run = new Run(BOOT).caughtUpAt(0).answers(5);
         run.proof.settled(8);
 
-        assertThat(run.proof.admit(8)).isTrue();
+        assertThat(run.proof.admit(8, Duration.ZERO)).isTrue();
 
         assertThat(new Run(BOOT).earlier()).isEqualTo(8);
+    }
+
+    @Test
+    void diskThatHangsBlocksOnlyOneCaller() throws Exception {
+        CompletableFuture<Boolean> writing = new CompletableFuture<>();
+        CompletableFuture<Long> written = new CompletableFuture<>();
+        ExposureProof proof = new ExposureProof(directory, BOOT, () -> {
+            writing.complete(true);
+            return written.orTimeout(1, TimeUnit.MINUTES).join();
+        });
+        proof.open(false);
+        proof.settled(5);
+        CompletableFuture<Boolean> first =
+                CompletableFuture.supplyAsync(() -> proof.admit(5, Duration.ZERO), task -> new Thread(task).start());
+        writing.get(1, TimeUnit.MINUTES);
+
+        assertThat(proof.admit(5, Duration.ofMillis(1))).isFalse();
+
+        written.complete(5L);
+        assertThat(first.get(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(proof.admit(5, Duration.ZERO)).isTrue();
     }
 
     @Test
