@@ -137,6 +137,35 @@ class AvailabilityScriptTests {
         assertThat(cluster.waitsFor(0)).isEqualTo(Wait.NOTHING);
     }
 
+    @Test
+    void promiseDoesNotHideTheSnapshotThatAMemberHasLoaded() {
+        Script cluster = new Script(3, 0, X);
+        cluster.call(Call.PLAIN);
+        Summary unsealed = cluster.member(0).rules().summary();
+        Agreement rules = new Agreement("n1", X.id(), Member.ELECTION_TIMEOUT);
+        rules.step(new Event.Promised(Agreement.NEVER));
+
+        rules.step(new Event.Loaded(unsealed, State.INITIAL.digest(), State.INITIAL.digest(), false));
+
+        assertThat(rules.mayExposeState()).isTrue();
+    }
+
+    @Test
+    void oldBuildThatReturnsAfterThePromisesSealsItsOwnAnswers() {
+        Script cluster = new Script(3, 0, X, Y);
+        int unseen = cluster.commit(Call.RESULT);
+        cluster.crash(0, 1, 2);
+        cluster.start(0, Y);
+        cluster.start(1, Y);
+        cluster.settle();
+        assertThat(cluster.member(0).rules().report().promise()).isNotNull();
+
+        cluster.perform(Kind.RESTART_ALL, 0, 0);
+        cluster.settle();
+
+        assertThat(cluster.resolve(0, unseen)).isEqualTo(80);
+    }
+
     /** Y decides a payment that has reached nobody. Member 2 makes its promise, and crashes before it reads the takeover. */
     private static int takeOverWhileMemberTwoGoesDown(Script cluster) {
         int unseen = cluster.commit(Call.RESULT);
@@ -174,7 +203,8 @@ class AvailabilityScriptTests {
         cluster.commit(Call.INPUT_RESULT);
         cluster.perform(Kind.APPLY, 0, 1);
         cluster.commit(Call.PLAIN);
-        cluster.crash(0);
+        // The crash loses the replay record, which would stop the member.
+        cluster.perform(Kind.CRASH, 0, 1);
         cluster.perform(Kind.CHANGE_INPUT, 0, 3);
         cluster.start(0, X);
         cluster.perform(Kind.ELECT, 1);
@@ -210,6 +240,35 @@ class AvailabilityScriptTests {
         cluster.settle();
         assertThat(cluster.member(1).snapshot().index()).isGreaterThan(command);
         assertThat(cluster.member(2).snapshot().index()).isGreaterThan(command);
+    }
+
+    @Test
+    void idleLeaderThatCannotHoldSealsForARehearsal() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.call(Call.PLAIN);
+        cluster.member(0).step(new Event.Runs(X.id(), false));
+
+        cluster.redeploy(1, NEW_LOG_MESSAGE);
+        cluster.redeploy(2, NEW_LOG_MESSAGE);
+
+        assertThat(cluster.deciding()).isEqualTo(NEW_LOG_MESSAGE);
+    }
+
+    @Test
+    void copyCountsForASwitchOnlyOnceItIsStored() {
+        Script cluster = new Script(3, 0, X, Y);
+        cluster.call(Call.RESULT);
+        cluster.perform(Kind.RESTART, 1, 1);
+        Member canary = cluster.member(1);
+        canary.slowDownWrites(1);
+        cluster.settle();
+        assertThat(cluster.standing(1)).isEqualTo(Standing.CONFIRMED);
+        assertThat(canary.rules().report().preparation().replays()).isFalse();
+
+        canary.passTime(1);
+        cluster.settle();
+
+        assertThat(canary.rules().report().preparation().replays()).isTrue();
     }
 
     @Test
