@@ -1,6 +1,7 @@
 package io.raftify.member.progress;
 
 import io.raftify.member.calls.Demand;
+import io.raftify.member.calls.Intake;
 import java.util.Set;
 
 /**
@@ -21,6 +22,7 @@ record Observation(
         Indexes indexes,
         Demand.Count commands,
         Demand.Count reads,
+        Intake.Answers answers,
         boolean paused,
         Set<String> arrived) {
 

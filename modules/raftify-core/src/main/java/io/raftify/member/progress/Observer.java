@@ -2,6 +2,7 @@ package io.raftify.member.progress;
 
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.calls.CallParts;
+import io.raftify.member.calls.Intake;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.PeerParts;
@@ -23,6 +24,8 @@ record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallPart
         // The role comes between two readings of the term, so that it belongs to that term.
         long term = consensus.storedTerm();
         boolean leads = consensus.role() == Role.LEADER && consensus.storedTerm() == term;
+        // The answers come before the indexes, so that the log has the note that covers them.
+        Intake.Answers answers = answers();
         // The fitness comes after the indexes, so that it covers all entries that they count as applied.
         Indexes indexes = indexes();
         return new Observation(
@@ -34,12 +37,22 @@ record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallPart
                 indexes,
                 calls.intake().demand().count(),
                 calls.readDemand().count(),
+                answers,
                 leads && referee().refusal(term) != null,
                 arrived);
     }
 
-    Referee referee() {
+    /** Whether the members compare their results by the leader's notes. */
+    boolean usesNotes() {
+        return referee().build() != 0;
+    }
+
+    private Referee referee() {
         return apply.applier().referee();
+    }
+
+    private Intake.Answers answers() {
+        return usesNotes() ? calls.intake().answers() : new Intake.Answers(0, true);
     }
 
     private Indexes indexes() {

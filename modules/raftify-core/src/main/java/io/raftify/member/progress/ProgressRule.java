@@ -41,6 +41,11 @@ final class ProgressRule {
     /** If nobody has been elected for this long, no other member could be, whatever their pulses say. */
     private static final int UNITS_TO_DECLINE = 5;
 
+    /** A leader that has not applied its own note after this long is too stuck to do so, and steps aside without that. */
+    private static final int UNITS_FOR_NOTE = 1;
+
+    private static final long NO_NOTE = -1;
+
     private final String self;
     private final long unit;
     private final PeerPulses peers;
@@ -194,7 +199,11 @@ final class ProgressRule {
         private final Map<String, Stall> silences = new TreeMap<>();
 
         private long undelivered;
-        private boolean prepared;
+
+        /** The count of answers when the last note of this stall was asked for. */
+        private long notedAnswers = NO_NOTE;
+
+        private long noteAge;
 
         Leading(long term) {
             this.term = term;
@@ -218,13 +227,28 @@ final class ProgressRule {
 
             long blame = Math.max(Math.max(entries.blame(), undelivered), Math.max(commands.blame(), reads.blame()));
             patience.led(elapsed, blame);
-            if (blame >= patience.nanos() && replaceable) {
-                String successor = successor(own, Math.max(proof, log.applied()));
-                return successor != null ? new Step.Resign(successor) : new Step.Drain();
+            if (blame < patience.nanos() / 2) {
+                notedAnswers = NO_NOTE;
+                return Step.NONE;
             }
-            boolean wasPrepared = prepared;
-            prepared = blame >= patience.nanos() / 2;
-            return prepared && !wasPrepared ? new Step.Prepare() : Step.NONE;
+            boolean notes = notedAnswers != own.answers().count();
+            notedAnswers = own.answers().count();
+            noteAge = notes ? 0 : noteAge + elapsed;
+            if (blame < patience.nanos() || !replaceable) {
+                return notes ? new Step.Prepare() : Step.NONE;
+            }
+            String successor = successor(own, Math.max(proof, entryToCheck(own)));
+            return successor != null
+                    ? new Step.Resign(successor)
+                    : new Step.Drain(notes && !own.answers().noted());
+        }
+
+        /** The entry that a successor must have applied, so that it has compared its results with all answers of this leader. */
+        private long entryToCheck(Observation own) {
+            if (noteAge >= UNITS_FOR_NOTE * unit) {
+                return own.indexes().applied();
+            }
+            return own.answers().noted() ? own.indexes().last() : Long.MAX_VALUE;
         }
 
         /** A voter that has applied that entry, and could lead without this member; null if there is none. */

@@ -118,14 +118,14 @@ public final class ProgressWatch implements AutoCloseable {
     private void act(Assessment now) {
         Assessment before = latest;
         latest = now;
+        calls.intake().drain(now.step() instanceof Step.Drain || now.step() instanceof Step.Resign);
         // Before the successor is asked, so that it knows of the doubled patience.
         sendPulse(now.pulse());
         if (now.step() instanceof Step.Resign resign) {
             stepAside(now.pulse().getTerm(), resign.successor());
         }
-        calls.intake().drain(now.step() instanceof Step.Drain);
         news.heard(now.leader(), now.late());
-        if (now.step() instanceof Step.Prepare && observer.referee().build() != 0) {
+        if (now.step().notes() && observer.usesNotes()) {
             // The entry carries the leader's note on its last results. A voter that has computed others then may not
             // lead.
             inBackground(noting, () -> {

@@ -5,14 +5,25 @@ sealed interface Step {
 
     Step NONE = new None();
 
+    /** Whether it appends a note, which shows its last results to the voters. */
+    default boolean notes() {
+        return false;
+    }
+
     /** It goes on. */
     record None() implements Step {}
 
-    /** Half of the patience is used up, so it shows its last results to the voters. This comes once for each stall. */
-    record Prepare() implements Step {}
+    /** Half of the patience is used up, so it appends a note. This comes again after each further answer. */
+    record Prepare() implements Step {
 
-    /** It takes no entries until a successor has applied all that it has answered. */
-    record Drain() implements Step {}
+        @Override
+        public boolean notes() {
+            return true;
+        }
+    }
+
+    /** It takes no commands until a successor has applied and checked all that it has answered. */
+    record Drain(boolean notes) implements Step {}
 
     /** It steps aside for that voter. */
     record Resign(String successor) implements Step {}

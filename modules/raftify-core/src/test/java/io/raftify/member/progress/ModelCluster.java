@@ -3,6 +3,7 @@ package io.raftify.member.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.calls.Demand;
+import io.raftify.member.calls.Intake;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.wire.Pulse;
@@ -115,11 +116,16 @@ final class ModelCluster {
 
     private final Set<String> voters = new TreeSet<>();
     private final List<Long> costs = new ArrayList<>();
+
+    /** For each entry, the last command that its note covers. */
+    private final List<Long> notes = new ArrayList<>();
+
     private final Deque<Long> inFlight = new ArrayDeque<>();
     private final PriorityQueue<Delivery> network = new PriorityQueue<>(Comparator.comparingLong(Delivery::at));
     private final Set<Member> cutOff = new HashSet<>();
     private long term = 1;
     private long served;
+    private long lastAnswered;
     private boolean refused;
     private long servedOnFollowerAt;
     private long longestOutage;
@@ -193,8 +199,8 @@ final class ModelCluster {
             if (paused || current.fault == Fault.ADMISSION_HANGS || current.last - current.stored > MAX_UNSTORED) {
                 refused = true;
             } else {
-                costs.add(cost.getAsLong());
-                inFlight.add(++current.last);
+                append(current, cost.getAsLong());
+                inFlight.add(current.last);
             }
         }
         for (Member follower : others(current)) {
@@ -212,13 +218,23 @@ final class ModelCluster {
                 .toList();
         current.committed = Math.max(current.committed, stored.get((stored.size() - 1) / 2));
         while (!inFlight.isEmpty() && inFlight.element() <= current.applied) {
-            inFlight.remove();
+            lastAnswered = inFlight.remove();
             served++;
             if (current.fault != Fault.PORT_BLOCKED) {
                 longestOutage = Math.max(longestOutage, now - servedOnFollowerAt);
                 servedOnFollowerAt = now;
             }
         }
+    }
+
+    private void append(Member current, long millis) {
+        costs.add(millis);
+        notes.add(lastAnswered);
+        current.last = costs.size();
+    }
+
+    private boolean hasCheckedAllAnswers(Member member) {
+        return member.applied > 0 && notes.get((int) member.applied - 1) >= lastAnswered;
     }
 
     private void work(Member member) {
@@ -255,6 +271,7 @@ final class ModelCluster {
                 new Indexes(member.last, member.stored, member.committed, member.applied, member.applied, false),
                 new Demand.Count(served, leads && (refused || !inFlight.isEmpty())),
                 new Demand.Count(0, false),
+                new Intake.Answers(served, member.applied == member.last && hasCheckedAllAnswers(member)),
                 paused,
                 Set.copyOf(member.arrived));
         member.arrived.clear();
@@ -263,6 +280,9 @@ final class ModelCluster {
         member.assessment = assessment;
         member.draining = assessment.step() instanceof Step.Drain;
         others(member).forEach(peer -> exchange(member, peer, assessment.pulse()));
+        if (assessment.step().notes() && member.fault != Fault.ADMISSION_HANGS) {
+            append(member, 0);
+        }
         if (assessment.step() instanceof Step.Resign resign) {
             resign(member, resign.successor());
         }
@@ -292,6 +312,11 @@ final class ModelCluster {
         assertThat(successor.applied)
                 .as("the successor has all that was answered")
                 .isGreaterThanOrEqualTo(former.applied);
+        if (former.fault != Fault.ADMISSION_HANGS) {
+            assertThat(hasCheckedAllAnswers(successor))
+                    .as("the successor has checked the note of the last answer")
+                    .isTrue();
+        }
         resignations++;
         leader = null;
         asked = successor;
@@ -315,7 +340,6 @@ final class ModelCluster {
         }
         leader = candidate;
         candidate.term = ++term;
-        costs.add(0L);
-        candidate.last = costs.size();
+        append(candidate, 0);
     }
 }
