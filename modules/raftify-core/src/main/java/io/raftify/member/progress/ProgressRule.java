@@ -195,7 +195,7 @@ final class ProgressRule {
         /** A follower sends pulses all the time. So if it answers while none of its calls arrives, it cannot deliver them. */
         private final Map<String, Stall> deliveries = new TreeMap<>();
 
-        /** The same, whether or not another member could lead. */
+        /** The same, blamed on the follower. That needs no successor, but it needs that the calls of others arrive. */
         private final Map<String, Stall> silences = new TreeMap<>();
 
         private long undelivered;
@@ -262,18 +262,23 @@ final class ProgressRule {
         private void lookAtDeliveries(long elapsed, Observation own, Others others) {
             deliveries.keySet().retainAll(peers.all().keySet());
             silences.keySet().retainAll(peers.all().keySet());
+            int majority = own.voters().size() / 2 + 1;
+            long silent = own.voters().stream()
+                    .filter(voter ->
+                            silences.containsKey(voter) && silences.get(voter).isHeldUp())
+                    .count();
+            Others otherCallers = silent < majority ? Others.COULD : Others.UNKNOWN;
             for (String peer : peers.all().keySet()) {
                 // The transport stops reading from a peer that has too many unanswered calls.
                 boolean waiting = !own.arrived().contains(peer) && !commands.isHeldUp();
                 deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, others);
-                silences.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, Others.COULD);
+                silences.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, otherCallers);
             }
             List<Long> blames = deliveries.entrySet().stream()
                     .filter(delivery -> own.voters().contains(delivery.getKey()))
                     .map(delivery -> delivery.getValue().blame())
                     .sorted()
                     .toList();
-            int majority = own.voters().size() / 2 + 1;
             undelivered = blames.size() < majority ? 0 : blames.get(blames.size() - majority);
         }
 

@@ -71,6 +71,23 @@ class ProgressRuleTests {
     }
 
     @Test
+    void blockedPortOfALeaderWithDoubledPatienceIsNotBlamedOnItsFollowers() {
+        rounds(List.of(3, 4, 5), cluster -> {
+            Member first = cluster.leader();
+            first.fault = Fault.APPLYING_HANGS;
+            cluster.run(5 * unit(cluster));
+            assertNamedAndHeals(cluster, first);
+
+            Member sick = cluster.leader();
+            sick.fault = Fault.PORT_BLOCKED;
+            cluster.run(8 * unit(cluster), () -> assertServe(cluster.others(sick)));
+
+            assertThat(cluster.resignations).isEqualTo(2);
+            assertNamedAndHeals(cluster, sick);
+        });
+    }
+
+    @Test
     void commandsThatAreSlowOnEveryMemberChangeNothing() {
         rounds(List.of(3, 5), cluster -> {
             cluster.members.forEach(member -> member.slowness = 1 + cluster.random.nextDouble(0.9));
