@@ -18,6 +18,13 @@ final class PeerPulses {
     private final SortedMap<String, Pulse> pulses = new TreeMap<>();
     private final Map<String, Long> heardAt = new HashMap<>();
     private final Map<String, Long> answeredAt = new HashMap<>();
+
+    /** When each peer last stored an entry or had none waiting, if that was recently. */
+    private final Map<String, Long> storedAt = new HashMap<>();
+
+    /** The same for applying. */
+    private final Map<String, Long> appliedAt = new HashMap<>();
+
     private long time;
 
     /** @param lifetime for how many nanoseconds a pulse counts */
@@ -27,6 +34,13 @@ final class PeerPulses {
 
     /** @param answer whether the pulse answers a call of this member */
     void heard(String peer, Pulse pulse, boolean answer) {
+        Pulse before = of(peer);
+        if (!pulse.getSlowToStore() || pulse.getStoredIndex() != before.getStoredIndex()) {
+            storedAt.put(peer, time);
+        }
+        if (!pulse.getSlowToApply() || pulse.getAppliedIndex() != before.getAppliedIndex()) {
+            appliedAt.put(peer, time);
+        }
         pulses.put(peer, pulse);
         heardAt.put(peer, time);
         if (answer) {
@@ -38,6 +52,8 @@ final class PeerPulses {
         time += elapsed;
         heardAt.values().removeIf(at -> time - at > lifetime);
         answeredAt.values().removeIf(at -> time - at > lifetime);
+        storedAt.values().removeIf(at -> time - at > lifetime);
+        appliedAt.values().removeIf(at -> time - at > lifetime);
         pulses.keySet().retainAll(heardAt.keySet());
     }
 
@@ -53,6 +69,13 @@ final class PeerPulses {
 
     boolean any(Predicate<Pulse> test) {
         return pulses.values().stream().anyMatch(test);
+    }
+
+    /** As {@link #any}, but without the peers whose own entries have stood still for as long as a pulse counts. */
+    boolean anyThatMoves(Predicate<Pulse> test) {
+        return pulses.entrySet().stream()
+                .filter(peer -> storedAt.containsKey(peer.getKey()) && appliedAt.containsKey(peer.getKey()))
+                .anyMatch(peer -> test.test(peer.getValue()));
     }
 
     /** The peer that leads in the highest term; null if none leads. */

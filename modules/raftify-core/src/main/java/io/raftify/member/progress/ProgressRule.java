@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +117,7 @@ final class ProgressRule {
     // The work of every member
 
     private void lookAtLog(long elapsed, Indexes own) {
-        boolean storedElsewhere = peers.any(peer -> peer.getStoredIndex() > own.stored());
+        boolean storedElsewhere = peers.anyThatMoves(peer -> peer.getStoredIndex() > own.stored());
         storing.look(
                 elapsed,
                 own.stored(),
@@ -124,12 +125,12 @@ final class ProgressRule {
                 others(storedElsewhere, peers.any(Pulse::getSlowToStore)));
 
         // A member that receives no entries knows of the waiting work only from its peers.
-        boolean appliedElsewhere = peers.any(peer -> peer.getAppliedIndex() > own.delivered());
+        Predicate<Pulse> further = peer -> peer.getAppliedIndex() > own.delivered();
         applying.look(
                 elapsed,
                 own.delivered() + own.applied(),
-                appliedElsewhere || own.committed() > own.delivered(),
-                others(appliedElsewhere, peers.any(Pulse::getSlowToApply)));
+                peers.any(further) || own.committed() > own.delivered(),
+                others(peers.anyThatMoves(further), peers.any(Pulse::getSlowToApply)));
     }
 
     private static Others others(boolean done, boolean slow) {

@@ -131,6 +131,35 @@ class ProgressRuleTests {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"WRITES_HANG", "SYNCS_HANG", "APPLYING_HANGS"})
+    void faultThatAllShareUnderLoadChangesNothingAlthoughTheirIndexesDiffer(Fault fault) {
+        rounds(List.of(3, 5), cluster -> {
+            for (Member member : cluster.members) {
+                member.fault = fault;
+                cluster.run(2 * cluster.commandEvery);
+            }
+            cluster.run(20 * unit(cluster), () -> assertServe(cluster.members));
+            cluster.members.forEach(member -> member.fault = Fault.NONE);
+            cluster.run(5_000, () -> assertServe(cluster.members));
+
+            assertThat(cluster.resignations).isZero();
+        });
+    }
+
+    @Test
+    void stuckFollowerIsNotReadyWhileTheOthersAreBehindButMove() {
+        rounds(List.of(3, 5), cluster -> {
+            cluster.cost = () -> 3 * cluster.commandEvery;
+            cluster.run(3_000);
+            Member sick = cluster.others(cluster.leader()).get(0);
+            sick.fault = Fault.APPLYING_HANGS;
+            cluster.run(10 * unit(cluster), () -> assertServe(cluster.others(sick)));
+
+            assertThat(sick.serves()).isFalse();
+        });
+    }
+
     @Test
     void pauseOfTheMachineDoesNotLengthenAShortStall() {
         rounds(List.of(3, 5), cluster -> {
