@@ -61,6 +61,8 @@ public final class Intake implements Calls.Leader {
         boolean counted = !Priority.isMarked(entry);
         boolean note = !counted && !NoteStamp.parse(entry).hasCommand();
         if ((draining && !note) || consensus.hasResigned(term)) {
+            // Otherwise the drain would seem to end the stall that has caused it.
+            demand.willComeAgain();
             ended.accept(STEPS_ASIDE);
             return;
         }

@@ -270,10 +270,10 @@ final class ProgressRule {
                     .count();
             Others otherCallers = silent < majority ? Others.COULD : Others.UNKNOWN;
             for (String peer : peers.all().keySet()) {
-                // The transport stops reading from a peer that has too many unanswered calls.
-                boolean waiting = !own.arrived().contains(peer) && !commands.isHeldUp();
-                deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, others);
-                silences.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, otherCallers);
+                boolean waiting = !own.arrived().contains(peer);
+                deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, unlessHeldUp(others));
+                silences.computeIfAbsent(peer, name -> new Stall())
+                        .look(elapsed, 0, waiting, unlessHeldUp(otherCallers));
             }
             List<Long> blames = deliveries.entrySet().stream()
                     .filter(delivery -> own.voters().contains(delivery.getKey()))
@@ -281,6 +281,11 @@ final class ProgressRule {
                     .sorted()
                     .toList();
             undelivered = blames.size() < majority ? 0 : blames.get(blames.size() - majority);
+        }
+
+        /** The transport stops reading from a peer that has too many unanswered calls, so a silence then shows nothing. */
+        private Others unlessHeldUp(Others others) {
+            return commands.isHeldUp() ? Others.UNKNOWN : others;
         }
 
         List<String> unheard() {

@@ -36,6 +36,15 @@ class IntakeTests {
     }
 
     @Test
+    void commandThatTheDrainRefusesStillWaits() {
+        intake.drain(true);
+        assertThat(intake.demand().count().waiting()).isFalse();
+        take(COMMAND.toByteArray());
+
+        assertThat(intake.demand().count().waiting()).isTrue();
+    }
+
+    @Test
     void noteCoversOnlyTheAnswersBeforeItWasTaken() {
         take(Priority.mark(COMMAND));
         assertThat(intake.answers()).isEqualTo(new Intake.Answers(0, false));

@@ -195,8 +195,11 @@ final class ModelCluster {
     }
 
     private void lead(Member current) {
-        if (commandEvery > 0 && now % commandEvery == 0 && !current.draining && inFlight.size() < MAX_IN_FLIGHT) {
-            if (paused || current.fault == Fault.ADMISSION_HANGS || current.last - current.stored > MAX_UNSTORED) {
+        if (commandEvery > 0 && now % commandEvery == 0 && inFlight.size() < MAX_IN_FLIGHT) {
+            if (paused
+                    || current.draining
+                    || current.fault == Fault.ADMISSION_HANGS
+                    || current.last - current.stored > MAX_UNSTORED) {
                 refused = true;
             } else {
                 append(current, cost.getAsLong());

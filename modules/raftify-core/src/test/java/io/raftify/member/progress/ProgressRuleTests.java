@@ -88,6 +88,19 @@ class ProgressRuleTests {
     }
 
     @Test
+    void shortGapsBetweenItsOwnAnswersDoNotKeepALeaderWithABlockedPort() {
+        rounds(List.of(3, 4, 5), cluster -> {
+            cluster.cost = () -> cluster.now % 2_500 == 0 ? 700 : 0;
+            Member sick = cluster.leader();
+            sick.fault = Fault.PORT_BLOCKED;
+            cluster.run(10 * unit(cluster), () -> assertServe(cluster.others(sick)));
+
+            assertThat(cluster.resignations).isEqualTo(1);
+            assertThat(cluster.leader()).isNotSameAs(sick);
+        });
+    }
+
+    @Test
     void commandsThatAreSlowOnEveryMemberChangeNothing() {
         rounds(List.of(3, 5), cluster -> {
             cluster.members.forEach(member -> member.slowness = 1 + cluster.random.nextDouble(0.9));
