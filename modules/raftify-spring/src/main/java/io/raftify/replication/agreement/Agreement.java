@@ -1497,11 +1497,6 @@ public final class Agreement {
         return withheld > Math.max(shown, lastSeal.mark());
     }
 
-    /** Whether another build may yet decide that command, or has done so. The replay record must not keep its outcome here. */
-    public boolean mayBeOverruled(long command) {
-        return withholds() && withheld != NEVER && command <= withheld;
-    }
-
     /** A member makes its promise when no voter can continue otherwise. A seal ends it, whichever build has written that seal. */
     private void updatePromise() {
         if (withheld == NEVER

@@ -98,9 +98,7 @@ public final class RunningCommand {
         return shell.company().earlierRelease()
                 || shell.company().alone()
                 || decider() == Agreement.NONE
-                || (!isOfOtherBuild()
-                        && shell.rules().standing() == Standing.CONFIRMED
-                        && !shell.rules().mayBeOverruled(exposure.lastCommand()));
+                || (!isOfOtherBuild() && shell.rules().standing() == Standing.CONFIRMED);
     }
 
     /** Whether a replay must repeat that outcome exactly, as for a note. An only voter has nobody to copy from, and tolerates more. */

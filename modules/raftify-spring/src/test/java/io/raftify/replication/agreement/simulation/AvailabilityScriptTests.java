@@ -105,21 +105,24 @@ class AvailabilityScriptTests {
     }
 
     @Test
-    void rollbackDuringATakeoverDoesNotBarTheNewBuild() {
+    void promiseLeavesNoGapInTheReplayRecord() {
         Script cluster = new Script(3, 0, X, Y);
-        int unseen = cluster.commit(Call.RESULT);
+        int pay = cluster.commit(Call.RESULT);
+        cluster.perform(Kind.APPLY, 0, 1);
+        assertThat(cluster.resolve(0, pay)).isEqualTo(80);
         cluster.perform(Kind.RESTART_ALL, 0, 1);
-        cluster.workUntil(() -> cluster.times(Reached.TAKE_OVER_OF_UNSEEN_COMMANDS) > 0);
-        cluster.perform(Kind.REPLICATE, 1, 100);
-        cluster.perform(Kind.REPLICATE, 2, 100);
+        cluster.settle();
+        // Member 1 has promised. It now runs the payment and a later command with the old build, before any seal.
         cluster.perform(Kind.RESTART_ALL, 0, 0);
-        cluster.settle();
-        assertThat(cluster.resolve(0, unseen)).isNull();
+        cluster.perform(Kind.ELECT, 1);
+        cluster.workUntil(() -> cluster.member(1).rules().mayTakeCommands());
+        cluster.commit(Call.PLAIN);
+        cluster.perform(Kind.APPLY, 1, 100);
 
         cluster.perform(Kind.RESTART_ALL, 0, 1);
         cluster.settle();
 
-        assertThat(cluster.resolve(0, unseen)).isEqualTo(88);
+        assertThat(cluster.resolve(1, pay)).isNull();
     }
 
     @Test

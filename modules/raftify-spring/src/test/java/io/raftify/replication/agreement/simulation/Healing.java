@@ -206,9 +206,12 @@ final class Healing {
         cluster.trace("All members restart with the deciding build.");
         cluster.restartAll(deciding);
         boolean recomputable = members.stream().anyMatch(member -> canRecompute(member, deciding, true));
-        // A replay record also has held outcomes, so it can contradict the state of a member that has taken over.
-        boolean onlyRecordsObject = cluster.times(Reached.TAKE_OVER_OF_HELD_ANSWERS) > 0
-                && members.stream().anyMatch(member -> canRecompute(member, deciding, false));
+        // A replay record also has outcomes that nobody has seen, so it can contradict the state of a member that has
+        // taken over.
+        long unseenTakeOvers =
+                cluster.times(Reached.TAKE_OVER_OF_HELD_ANSWERS) + cluster.times(Reached.TAKE_OVER_OF_UNSEEN_COMMANDS);
+        boolean onlyRecordsObject =
+                unseenTakeOvers > 0 && members.stream().anyMatch(member -> canRecompute(member, deciding, false));
         if (serves()) {
             cluster.count(Reached.HEALED_WITH_DECIDING_BUILD);
             return;

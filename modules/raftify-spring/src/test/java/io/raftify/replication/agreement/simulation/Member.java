@@ -472,7 +472,7 @@ final class Member {
             variation += State.mix(State.mix(index, number), starts);
         }
         boolean recorded = replayRecord.containsKey(index) || cluster.setup().members() == 1;
-        if (decides && rules().standing() == Standing.CONFIRMED && !rules().mayBeOverruled(index)) {
+        if (decides && rules().standing() == Standing.CONFIRMED) {
             replayRecord.putIfAbsent(index, new Recorded(state, index % 3 == 0));
         }
         cluster.countIf(!unanswered.isEmpty() && believesToLead(), Reached.ANSWER_HELD);
