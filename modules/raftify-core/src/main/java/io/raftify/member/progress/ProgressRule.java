@@ -102,7 +102,7 @@ final class ProgressRule {
         if (leading.term != (leads ? own.term() : 0)) {
             leading = new Leading(leads ? own.term() : 0);
         }
-        Step step = leads ? leading.look(elapsed, own) : Step.NONE;
+        Step step = leads ? leading.look(elapsed, own) : new Step.None();
         if (step instanceof Step.Resign) {
             leads = false;
             asideIn = own.term();
@@ -230,13 +230,13 @@ final class ProgressRule {
             patience.led(elapsed, blame);
             if (blame < patience.nanos() / 2) {
                 notedAnswers = NO_NOTE;
-                return Step.NONE;
+                return new Step.None();
             }
             boolean notes = notedAnswers != own.answers().count();
             notedAnswers = own.answers().count();
             noteAge = notes ? 0 : noteAge + elapsed;
             if (blame < patience.nanos() || !replaceable) {
-                return notes ? new Step.Prepare() : Step.NONE;
+                return notes ? new Step.Prepare() : new Step.None();
             }
             String successor = successor(own, Math.max(proof, entryToCheck(own)));
             return successor != null

@@ -42,7 +42,7 @@ public final class ProgressWatch implements AutoCloseable {
     private static final int MAX_WAITING_LOG_LINES = 16;
 
     private static final Assessment NOTHING_KNOWN = new Assessment(
-            Pulse.getDefaultInstance(), true, false, false, Step.NONE, null, false, Collections.emptySortedMap());
+            Pulse.getDefaultInstance(), true, false, false, new Step.None(), null, false, Collections.emptySortedMap());
 
     private final MemberContext context;
     private final String self;

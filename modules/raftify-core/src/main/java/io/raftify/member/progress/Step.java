@@ -3,8 +3,6 @@ package io.raftify.member.progress;
 /** What a leader does about its own stall. */
 sealed interface Step {
 
-    Step NONE = new None();
-
     /** Whether it appends a note, which shows its last results to the voters. */
     default boolean notes() {
         return false;
