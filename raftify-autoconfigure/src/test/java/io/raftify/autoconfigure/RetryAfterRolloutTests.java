@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -153,13 +152,14 @@ class RetryAfterRolloutTests {
     @Test
     void exceptionWithATimestampStopsNoCanaryWithoutStandbys() {
         try (Members members = new Members(3, directory, Kiosks.First.class, Members.NO_STANDBYS).start()) {
-            AtomicInteger calls = new AtomicInteger();
-            open(members, "n1", "call" + calls.incrementAndGet());
+            int calls = 1;
+            open(members, "n1", "call" + calls);
             for (String id : List.of("n2", "n3", "n1")) {
                 members.with(id, HARMLESS_EDIT);
                 deploy(members, id, Kiosks.First.class);
-                open(members, id, "call" + calls.incrementAndGet());
-                compareStates(members, calls.get());
+                calls++;
+                open(members, id, "call" + calls);
+                compareStates(members, calls);
             }
             for (String id : members.ids()) {
                 assertThat(node(members, id).warnings()).doesNotContainKeys("diverged", "statesDiffer");

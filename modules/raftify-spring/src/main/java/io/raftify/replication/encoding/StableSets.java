@@ -44,6 +44,7 @@ public final class StableSets {
     /** Elements are sorted after they are written, so that a set within a set is serialized only once. */
     private static final class Output extends ByteArrayOutputStream {
 
+        @SuppressWarnings("ArrayRecordComponent") // An element is only sorted by its hash, and never compared.
         private record Element(long hash, byte[] bytes) {}
 
         /** Reorders the last values in the buffer, given where each of them begins. */
