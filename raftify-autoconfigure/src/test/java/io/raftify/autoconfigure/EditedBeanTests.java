@@ -243,7 +243,6 @@ class EditedBeanTests {
     @Test
     void unwritableRecordIsReportedAndStopsNothing(CapturedOutput output) throws IOException {
         Inventory inventory = start(Original.class);
-        FileSystemUtils.deleteRecursively(directory.resolve("n1/replay"));
         Files.createFile(directory.resolve("n1/replay"));
 
         addPens(inventory);

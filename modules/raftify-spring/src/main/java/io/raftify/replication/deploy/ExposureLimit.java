@@ -13,9 +13,10 @@ public interface ExposureLimit {
      * A run of the member begins.
      *
      * @param emptyLog whether the member has lost its log, or has never had one
+     * @param alone whether the member knows no peer yet
      * @return the command of the last {@link #promise}
      */
-    long open(boolean emptyLog);
+    long open(boolean emptyLog, boolean alone);
 
     /**
      * Makes sure that the limit covers that command, which is about to leave the member.

@@ -125,7 +125,7 @@ final class Shell {
                 new OwnDigests(state, hash, this::company, () -> peers.hasSource(ask(Agreement::deciding)), mayStandBy);
         this.copier = new StateCopier(this, exposure);
         step(new Event.Loaded(Summary.INITIAL, StateDigest.UNCHANGED, StateDigest.UNCHANGED, false));
-        step(new Event.Promised(state.exposureLimit().open(member.storedIndex() == 0)));
+        step(new Event.Promised(state.exposureLimit().open(member.storedIndex() == 0, company.alone())));
     }
 
     // For any thread

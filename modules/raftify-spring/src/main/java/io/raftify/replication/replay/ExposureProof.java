@@ -63,6 +63,9 @@ final class ExposureProof implements ExposureLimit {
     private Set<String> peers = Set.of();
     private @Nullable Long removalSeenAt;
     private long retryAt = System.nanoTime();
+    /** A member without peers has nobody to prove anything to, so it creates no file until that changes. */
+    private boolean needsFile;
+
     private boolean opened;
     private boolean closed;
 
@@ -88,7 +91,7 @@ final class ExposureProof implements ExposureLimit {
     }
 
     @Override
-    public synchronized long open(boolean emptyLog) {
+    public synchronized long open(boolean emptyLog, boolean alone) {
         if (file == null || directory == null) {
             covered.set(UNLIMITED);
             return UNLIMITED;
@@ -98,6 +101,7 @@ final class ExposureProof implements ExposureLimit {
         // Only a repair starts the member twice, and it moves the file aside.
         boolean forgotten = emptyLog || opened || file.exists();
         opened = true;
+        needsFile = !alone || file.exists();
         promised = found != null ? found.promised() : forgotten ? UNLIMITED : 0;
         peers = found != null ? found.peers() : Set.of();
         ReplayRecord.Extent recorded = ReplayRecord.extentOf(directory);
@@ -214,6 +218,7 @@ final class ExposureProof implements ExposureLimit {
             known.addAll(peers);
         }
         peers = known;
+        needsFile |= !peers.isEmpty();
         long before = limit;
         if (limit == UNLIMITED || removalEnded) {
             limit = Math.max(lastCommand, covered.get());
@@ -232,6 +237,7 @@ final class ExposureProof implements ExposureLimit {
         promised = command;
         // The end of a promise may be lost, because the member then only waits for its leader again.
         boolean durable = command != 0;
+        needsFile |= durable;
         boolean written = !closed && write(durable);
         if (written && durable) {
             file.syncDirectory();
@@ -253,7 +259,7 @@ final class ExposureProof implements ExposureLimit {
 
     private boolean write(boolean sync) {
         try {
-            if (file != null) {
+            if (file != null && needsFile) {
                 file.write(new ExposureFile.Content(limit, promised, closed, boot, peers), sync);
             }
             return true;

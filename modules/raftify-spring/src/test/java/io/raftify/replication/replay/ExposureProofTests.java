@@ -46,7 +46,7 @@ class ExposureProofTests {
 
         Run(String boot, boolean emptyLog) throws IOException {
             proof = new ExposureProof(directory, boot, this::writeRecord);
-            promised = proof.open(emptyLog);
+            promised = proof.open(emptyLog, false);
             record = new ReplayRecord(directory, VERSION, proof::recordEnds);
         }
 
@@ -136,7 +136,7 @@ class ExposureProofTests {
             writing.complete(true);
             return written.orTimeout(1, TimeUnit.MINUTES).join();
         });
-        proof.open(false);
+        proof.open(false, false);
         proof.settled(5);
         CompletableFuture<Boolean> first =
                 CompletableFuture.supplyAsync(() -> proof.admit(5, Duration.ZERO), task -> new Thread(task).start());
@@ -147,6 +147,20 @@ class ExposureProofTests {
         written.complete(5L);
         assertThat(first.get(1, TimeUnit.MINUTES)).isTrue();
         assertThat(proof.admit(5, Duration.ZERO)).isTrue();
+    }
+
+    @Test
+    void memberWithoutPeersCreatesItsFileOnceItHasOne() throws IOException {
+        ExposureProof proof = new ExposureProof(directory, BOOT, () -> 0);
+        proof.open(true, true);
+        proof.maintain(List.of(), 0);
+        proof.settled(5);
+        assertThat(proof.admit(5, Duration.ZERO)).isTrue();
+        assertThat(directory).isEmptyDirectory();
+
+        proof.maintain(PEERS, 5);
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(5);
     }
 
     @Test
