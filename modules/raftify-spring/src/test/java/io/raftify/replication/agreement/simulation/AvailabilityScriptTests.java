@@ -258,6 +258,30 @@ class AvailabilityScriptTests {
     }
 
     @Test
+    void leaderSealsACommandThatIsOnItsWayWhenTheRehearsalEnds() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.call(Call.PLAIN);
+        cluster.member(0).step(new Event.Runs(X.id(), false));
+        cluster.redeploy(1, NEW_LOG_MESSAGE);
+        cluster.perform(Kind.RESTART, 2, 1);
+        cluster.workUntil(() -> rehearsal(cluster) != 0);
+        cluster.settleWithout(2);
+        cluster.perform(Kind.REPLICATE, 2, 100);
+        for (int i = 0; i < 3; i++) {
+            cluster.perform(Kind.APPLY, 2, 100);
+            cluster.perform(Kind.HASH, 2);
+        }
+        cluster.perform(Kind.ANNOUNCE, 2);
+        int pay = cluster.commit(Call.RESULT);
+
+        cluster.perform(Kind.HEAR, 0, 2);
+
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.SWITCH);
+        cluster.settle();
+        assertThat(cluster.resolve(1, pay)).isEqualTo(80);
+    }
+
+    @Test
     void copyCountsForASwitchOnlyOnceItIsStored() {
         Script cluster = new Script(3, 0, X, Y);
         cluster.call(Call.RESULT);

@@ -15,6 +15,8 @@ final class Plan {
 
     private static final List<Kind> STARTS = List.of(Kind.START, Kind.REDEPLOY, Kind.RESTART, Kind.RESTART_ALL);
 
+    private static final List<Sickness> SICKNESSES = List.of(Sickness.values());
+
     private final SplittableRandom random;
     private final Setup setup;
     private final List<Kind> mixture = new ArrayList<>();
@@ -39,7 +41,7 @@ final class Plan {
                 ending(harmless, drops),
                 oneIn(4) ? random.nextInt(builds) : -1,
                 oneIn(3),
-                Sickness.values()[random.nextInt(Sickness.values().length)]);
+                SICKNESSES.get(random.nextInt(SICKNESSES.size())));
         length = 20 + random.nextInt(180);
 
         mix(5 + random.nextInt(60), Kind.ROUND);
