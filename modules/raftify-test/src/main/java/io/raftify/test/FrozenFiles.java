@@ -1,9 +1,9 @@
 package io.raftify.test;
 
-import com.google.protobuf.ByteString;
 import io.raftify.internal.DataLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class FrozenFiles {
     private static final int MAX_READINGS = 1_000;
 
     private final List<Path> directories;
-    private final Map<Path, ByteString> files;
+    private final Map<Path, ByteBuffer> files;
 
     /** @param dataDir null for a member that stores nothing */
     FrozenFiles(@Nullable Path dataDir) {
@@ -38,11 +38,11 @@ final class FrozenFiles {
     }
 
     /** Two equal readings show that the files belong to one moment. */
-    private Map<Path, ByteString> readAtRest() {
-        Map<Path, ByteString> previous = null;
+    private Map<Path, ByteBuffer> readAtRest() {
+        Map<Path, ByteBuffer> previous = null;
         for (int i = 0; i < MAX_READINGS; i++) {
             try {
-                Map<Path, ByteString> current = read();
+                Map<Path, ByteBuffer> current = read();
                 if (current.equals(previous)) {
                     return current;
                 }
@@ -57,13 +57,13 @@ final class FrozenFiles {
                 + ", because they are still changing. Stop whatever writes to them.");
     }
 
-    private Map<Path, ByteString> read() throws IOException {
-        Map<Path, ByteString> found = new HashMap<>();
+    private Map<Path, ByteBuffer> read() throws IOException {
+        Map<Path, ByteBuffer> found = new HashMap<>();
         for (Path directory : directories) {
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> listed = Files.list(directory)) {
                     for (Path file : listed.filter(Files::isRegularFile).toList()) {
-                        found.put(file, ByteString.copyFrom(Files.readAllBytes(file)));
+                        found.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
                     }
                 }
             }
@@ -72,17 +72,18 @@ final class FrozenFiles {
     }
 
     /** Call this once the member and its context are closed. */
+    @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps one whole array.
     void restore() {
         try {
-            Map<Path, ByteString> current = read();
+            Map<Path, ByteBuffer> current = read();
             for (Path file : current.keySet()) {
                 if (!files.containsKey(file)) {
                     Files.delete(file);
                 }
             }
-            for (Map.Entry<Path, ByteString> file : files.entrySet()) {
+            for (Map.Entry<Path, ByteBuffer> file : files.entrySet()) {
                 if (!file.getValue().equals(current.get(file.getKey()))) {
-                    Files.write(file.getKey(), file.getValue().toByteArray());
+                    Files.write(file.getKey(), file.getValue().array());
                 }
             }
         } catch (IOException failed) {
