@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A seal is final, so the voters can outvote the leader before it seals, but not on outcomes that callers may have seen.
  *   <li>A leader whose build has no quorum holds its answers until they are sealed, so that another build can continue without it.
  *   <li>If no running voter is confirmed, a voter with a {@link Claim} takes over.
- *   <li>Any build may decide a command that has reached nobody. Every member proves that with a {@link Promise}.
+ *   <li>Any build may decide a command that has reached nobody. Every member proves that with a {@link MemberPromise}.
  *   <li>Voters that all have the same state continue, although a result has varied. Otherwise the cluster waits, and says for what.
  * </ol>
  *
@@ -1514,24 +1514,24 @@ public final class Agreement {
         }
     }
 
-    private @Nullable Promise promise() {
+    private @Nullable MemberPromise promise() {
         if (promised < lastCommand || promised == 0 || isSealed()) {
             return null;
         }
         long exposed = Math.min(lastCommand, Math.max(exposedEarlier, shown));
         long repeated = contradictsNothing() ? Math.max(lastAnswered, confirmedThrough) : -1;
-        return new Promise(lastCommand, exposed, repeated, outcomes);
+        return new MemberPromise(lastCommand, exposed, repeated, outcomes);
     }
 
     /** Whether every member, learners included, has promised that the voter's state changes nothing that it has shown. */
     private boolean keepsAllAnswers(Report voter) {
-        Promise own = voter.promise();
+        MemberPromise own = voter.promise();
         if (own == null || own.command() != lastCommand) {
             return false;
         }
         return Stream.concat(voters.stream(), learners.stream()).allMatch(member -> {
             Report report = member.equals(self) ? report() : reports.get(member);
-            Promise promise = report == null ? null : report.promise();
+            MemberPromise promise = report == null ? null : report.promise();
             return promise != null && own.keepsAnswersOf(promise);
         });
     }

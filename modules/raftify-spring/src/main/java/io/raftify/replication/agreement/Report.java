@@ -32,7 +32,7 @@ public record Report(
         boolean leaving,
         @Nullable Wait waitsFor,
         Preparation preparation,
-        @Nullable Promise promise) {
+        @Nullable MemberPromise promise) {
 
     /**
      * How far a member is on the way to a switch.

@@ -3,7 +3,7 @@ package io.raftify.replication.deploy;
 import io.raftify.replication.agreement.Digest;
 import io.raftify.replication.agreement.Entry.Note;
 import io.raftify.replication.agreement.Entry.Seal;
-import io.raftify.replication.agreement.Promise;
+import io.raftify.replication.agreement.MemberPromise;
 import io.raftify.replication.agreement.Report;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Summary;
@@ -108,7 +108,7 @@ final class Messages {
                 .setReplays(report.preparation().replays())
                 .setKept(report.preparation().kept())
                 .setRehearsal(report.preparation().rehearsal());
-        Promise promise = report.promise();
+        MemberPromise promise = report.promise();
         if (promise != null) {
             sent.getPromiseBuilder()
                     .setCommand(promise.command())
@@ -154,8 +154,8 @@ final class Messages {
                 : new Report.Preparation(false, false, sent.getSealedMark(), 0);
     }
 
-    private static Promise read(StandingReport.Promise sent) {
-        return new Promise(sent.getCommand(), sent.getExposed(), sent.getRepeated(), sent.getOutcomes());
+    private static MemberPromise read(StandingReport.MemberPromise sent) {
+        return new MemberPromise(sent.getCommand(), sent.getExposed(), sent.getRepeated(), sent.getOutcomes());
     }
 
     private static DigestParts parts(Digest digest) {

@@ -9,10 +9,10 @@ package io.raftify.replication.agreement;
  * @param repeated the last entry up to which the member has the outcomes that callers received; -1 if it contradicts the log
  * @param outcomes the member's running hash after {@code command}
  */
-public record Promise(long command, long exposed, long repeated, long outcomes) {
+public record MemberPromise(long command, long exposed, long repeated, long outcomes) {
 
     /** Whether everything that the other member has shown stays true if this member's state counts. */
-    boolean keepsAnswersOf(Promise other) {
+    boolean keepsAnswersOf(MemberPromise other) {
         if (repeated < 0 || command != other.command) {
             return false;
         }
