@@ -224,6 +224,7 @@ public final class Agreement {
     private List<String> learners = List.of();
     private final Map<String, Report> reports = new LinkedHashMap<>();
     private final Set<String> silent = new HashSet<>();
+    private List<String> stalled = List.of();
     private @Nullable Report leader;
     private boolean leaving;
 
@@ -343,6 +344,8 @@ public final class Agreement {
             copies.failed(now);
         } else if (event instanceof Event.Silent lost) {
             forget(lost.peer());
+        } else if (event instanceof Event.Stalled changed) {
+            stalled = List.copyOf(changed.members());
         } else if (event instanceof Event.Voters changed) {
             voters = List.copyOf(changed.voters());
         } else if (event instanceof Event.Learners changed) {
@@ -485,6 +488,17 @@ public final class Agreement {
                 && (lastCommand > 0 || voter.build() == build)
                 && !voter.leaving()
                 && !differs;
+    }
+
+    /** Whether this follower would take commands after an election, without any help from its present leader. */
+    public boolean maySucceedLeader() {
+        boolean maySwitch = standing == CONFIRMED && buildOfQuorum(currentVoters()) == build;
+        return !leaving && (mayTransferTo(self) || maySwitch || mayContinueHeldState());
+    }
+
+    /** Whether that note, an earlier one or the leader's vote shows a difference that no seal has settled yet. */
+    public boolean differsFromLeader(Note answered) {
+        return disputed || lastOtherAnswer > lastSeal.mark() || hasOtherOutcomes(answered);
     }
 
     /** Whether the shell may append a command now. */
@@ -902,7 +916,8 @@ public final class Agreement {
     /** A copy stalls the commands of its source, so a follower is preferred while the leader takes commands. */
     private Comparator<Report> bestSourceFirst() {
         boolean serves = waitsFor() == Wait.NOTHING;
-        return Comparator.comparing((Report peer) -> peer.build() != deciding())
+        return Comparator.comparing((Report peer) -> stalled.contains(peer.member()))
+                .thenComparing(peer -> peer.build() != deciding())
                 .thenComparing(peer -> (peer.waitsFor() != null) == serves);
     }
 
@@ -1426,11 +1441,11 @@ public final class Agreement {
         return vote != null && vote.mark() == openMark ? vote.digest() : null;
     }
 
-    /** After an erratic command, a voter that is down would compute yet another state, so the leader does not wait for it. */
+    /** After an erratic command, a voter that is down or stalled would compute yet another state, so the leader does not wait for it. */
     private int missingVotes() {
         int missing = 0;
         for (String voter : voters) {
-            if (lastErratic > lastSeal.mark() && silent.contains(voter)) {
+            if (lastErratic > lastSeal.mark() && (silent.contains(voter) || stalled.contains(voter))) {
                 continue;
             }
             Report report = reports.get(voter);

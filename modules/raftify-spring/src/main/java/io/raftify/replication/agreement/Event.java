@@ -82,6 +82,9 @@ public sealed interface Event {
     /** A peer is unreachable or was removed. The shell repeats this event after every election. */
     record Silent(String peer) implements Event {}
 
+    /** These members run, but make no progress. Unlike a silent peer, such a member may still be confirmed. */
+    record Stalled(List<String> members) implements Event {}
+
     /** These are the voters. */
     record Voters(List<String> voters) implements Event {}
 
