@@ -66,13 +66,16 @@ record RaftifyProperties(
      * @param atomic Whether every command that this member proposes is rolled back if it throws. Heap state that the
      *     command may change is then copied before it runs; stored maps are not copied. By default, only commands that are
      *     declared atomic are rolled back.
+     * @param sendTransientFields Whether an argument that is sent as an object graph, such as one with an EnumSet, keeps the values
+     *     of its transient fields. They are then stored in the log. Set it on members and clients.
      */
     record Proposal(
             @DefaultValue("5s") Duration timeout,
             @DefaultValue("10000") int maxPending,
             @DefaultValue("64MB") DataSize maxPendingBytes,
             @DefaultValue("1MB") DataSize maxSize,
-            @Nullable Boolean atomic) {}
+            @Nullable Boolean atomic,
+            @DefaultValue("false") boolean sendTransientFields) {}
 
     /** @param timeout Time by which a query answers or fails, beside the time its own method takes. */
     record Read(@DefaultValue("5s") Duration timeout) {}

@@ -40,6 +40,9 @@ import java.lang.annotation.Target;
  *       leaves transient fields out. An upcaster can edit it, but the collection then stops sorting what is added to
  *       it.
  * </ul>
+ *
+ * <p>With {@code raftify.proposal.send-transient-fields=true}, every graph of an argument includes transient fields, and an upcaster
+ * cannot edit it. Nor can it edit the graph of a command that exceeds about half of {@code raftify.proposal.max-size}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -14,7 +14,8 @@ public enum DeterminismCheck {
     FAIL,
 
     /**
-     * The application does not start with any finding, including those in other packages, jars, injected beans and advice.
+     * The application does not start with any finding, including those in other packages, jars, injected beans and advice. The
+     * exception is a finding of a check that was added or widened after this level was released. It is only logged.
      *
      * @since 0.1.0
      */

@@ -8,7 +8,6 @@ import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.PeerTables;
 import io.raftify.node.RaftNode;
-import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
@@ -26,6 +25,7 @@ import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.call.QueryCaller;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
+import io.raftify.replication.deploy.EntryWriter;
 import io.raftify.replication.deploy.ExposureLimit;
 import io.raftify.replication.deploy.LocalState;
 import io.raftify.replication.deploy.RunningCommand;
@@ -103,6 +103,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final CommandWatch watch;
     private final HeldEvents events;
     private final Deployments deployments;
+    private final EntryWriter withoutDeployment = new EntryWriter();
     private final Supplier<QueryCaller> queries;
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
@@ -141,7 +142,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.reader = parts.commandReader();
         this.rollbackRules = parts.rollbackRules;
         this.clearCaches = parts.caches::clear;
-        this.application = parts.commandApplication(this::formatLevel);
+        this.application = parts.commandApplication(this::formatLevel, this::isEntryOfPreview5);
         this.digests = new StateDigests(applicationState);
         this.checkpoints = new Checkpoints(digests, divergence, ReplicatedStateMachine::hash);
         this.origin = new StateOrigin(checkpoints, deployments);
@@ -176,7 +177,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     @Override
     @Deprecated
     public LeaderNotes leaderNotes() {
-        return Objects.requireNonNullElse(deployments.prepared(), Referee.NONE);
+        return Objects.requireNonNullElse(deployments.prepared(), withoutDeployment);
+    }
+
+    private boolean isEntryOfPreview5() {
+        Deployment deployment = deployments.current();
+        return deployment != null ? deployment.command().isOfPreview5() : withoutDeployment.isPreview5();
     }
 
     long lastCommand() {

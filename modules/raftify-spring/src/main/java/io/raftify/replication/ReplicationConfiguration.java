@@ -241,7 +241,11 @@ public final class ReplicationConfiguration {
         all.add(cbor);
         return new ReplicatedBeans(new ReplicationParts(
                 new ReplicationParts.Context(beanFactory, node, settings, observers, listeners),
-                new Codecs(own != null ? own : cbor, all, compatibility),
+                new Codecs(
+                        own != null ? own : cbor,
+                        all,
+                        compatibility,
+                        environment.getProperty(Codecs.SEND_TRANSIENT_FIELDS, Boolean.class, false)),
                 format,
                 proxied,
                 new RollbackPolicy(environment),

@@ -71,6 +71,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -278,8 +279,8 @@ final class ReplicationParts {
         return new CommandReader(catalog, codecs, this::build, dataLoss, watch);
     }
 
-    CommandApplication commandApplication(IntSupplier formatLevel) {
-        advice.useFormatLevel(formatLevel);
+    CommandApplication commandApplication(IntSupplier formatLevel, BooleanSupplier ofPreview5) {
+        advice.followEntries(formatLevel, ofPreview5);
         TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
         return new CommandApplication(
                 state,
@@ -287,6 +288,7 @@ final class ReplicationParts {
                 () -> analysis().scopes(),
                 () -> analysis().storedWrites(),
                 formatLevel,
+                ofPreview5,
                 timers,
                 thrownHere,
                 watch);

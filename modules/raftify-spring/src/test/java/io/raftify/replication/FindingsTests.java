@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.checking;
 import static io.raftify.replication.ReplicationTestSupport.failure;
 import static io.raftify.replication.ReplicationTestSupport.findings;
@@ -218,10 +219,13 @@ class FindingsTests {
             }
             """;
 
-    private String findingsOfDesk(String command, String query) throws IOException {
-        return findings(new CompiledApp(
-                        directory, DESK.replace("/* command */", command).replace("/* query */", query))
-                .context("Desk"));
+    private ApplicationContextRunner desk(String command, String query) throws IOException {
+        return new CompiledApp(directory, DESK.replace("/* command */", command).replace("/* query */", query))
+                .context("Desk");
+    }
+
+    private String adviceForDesk(String command, String query) throws IOException {
+        return advice(desk(command, query));
     }
 
     @ParameterizedTest
@@ -233,13 +237,13 @@ class FindingsTests {
                 "last = ticket.toString();",
                 "last = String.valueOf(bytes);"
             })
-    void storingTheDefaultTextOfAnObjectIsAFinding(String command) throws IOException {
-        assertThat(findingsOfDesk(command, "")).contains("has no toString()", "[IDENTITY]");
+    void storingTheDefaultTextOfAnObjectIsAdvice(String command) throws IOException {
+        assertThat(adviceForDesk(command, "")).contains("has no toString()");
     }
 
     @Test
     void aDefaultTextThatIsNotStoredOrDoesNotVaryIsNoFinding() throws IOException {
-        assertThat(findingsOfDesk("""
+        assertThat(adviceForDesk("""
                         last = "" + new Named() + new Hashed() + ticket.id + ticket.link + notes;
                         System.out.println(new StringBuilder().append("got " + ticket));
                         List<String> problems = new ArrayList<>();
@@ -249,18 +253,33 @@ class FindingsTests {
     }
 
     @Test
-    void aQueryThatChangesAnEntityAfterACastIsAFinding() throws IOException {
+    void aQueryThatChangesAnEntityAfterACastGetsAdvice() throws IOException {
         String cast = "Optional.ofNullable(%s).map(Ticket.class::cast).orElseThrow().setLink(null);";
 
-        assertThat(findingsOfDesk("", cast.formatted("tickets.get(1L)"))).contains("[LOCAL_CHANGE]");
-        assertThat(findingsOfDesk("", "Ticket.class.cast(tickets.get(1L)).setLink(null);"))
-                .contains("[LOCAL_CHANGE]");
-        assertThat(findingsOfDesk("", cast.formatted("new Ticket()"))).isEmpty();
+        assertThat(adviceForDesk("", cast.formatted("tickets.get(1L)"))).contains("state in a query");
+        assertThat(adviceForDesk("", "Ticket.class.cast(tickets.get(1L)).setLink(null);"))
+                .contains("state in a query");
+        assertThat(adviceForDesk("", cast.formatted("new Ticket()"))).isEmpty();
     }
 
     @Test
-    void aThreadLocalBehindAGetterIsAFindingUnlessTheCommandSetsIt() throws IOException {
-        assertThat(findingsOfDesk("last = user().get();", "")).contains("the thread local Desk.user");
-        assertThat(findingsOfDesk("user().set(last); last = user.get();", "")).doesNotContain("the thread local");
+    void aThreadLocalBehindAGetterIsAdviceUnlessTheCommandSetsIt() throws IOException {
+        assertThat(adviceForDesk("last = user().get();", "")).contains("the thread local Desk.user");
+        assertThat(findings(desk("user().set(last); last = user.get();", ""))).doesNotContain("the thread local");
+    }
+
+    @Test
+    void aThreadLocalFailsAStrictStartUnlessItIsOnlyLogged() throws IOException {
+        assertThat(findings(desk("last = user.get();", ""))).contains("the thread local Desk.user");
+        assertThat(adviceForDesk("org.slf4j.LoggerFactory.getLogger(Desk.class).info(user().get() + user.get());", ""))
+                .isEmpty();
+    }
+
+    @Test
+    void adviceDoesNotHideAMistakeOnTheSameLine() throws IOException {
+        String query = "Ticket.class.cast(tickets.get(1L)).id++; tickets.values().forEach(each -> each.id++);";
+
+        assertThat(findings(desk("last = user().get() + user.get();", query)))
+                .contains("[LOCAL_CHANGE]", "the thread local");
     }
 }

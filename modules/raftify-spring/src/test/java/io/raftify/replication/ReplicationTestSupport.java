@@ -40,6 +40,15 @@ public final class ReplicationTestSupport {
         return failure(checking(DeterminismCheck.STRICT, context));
     }
 
+    /** The first finding of a strict start, which must succeed; empty if there is none. */
+    static String advice(ApplicationContextRunner context) {
+        StringBuilder advice = new StringBuilder();
+        checking(DeterminismCheck.STRICT, context)
+                .run(started -> advice.append(
+                        started.getBean(SingleMemberNode.class).warnings().getOrDefault("determinism", "")));
+        return advice.toString();
+    }
+
     /** Why the start fails; empty if it succeeds. */
     static String failure(ApplicationContextRunner context) {
         StringBuilder message = new StringBuilder();

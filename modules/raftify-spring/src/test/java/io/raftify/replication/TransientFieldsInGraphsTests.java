@@ -22,6 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("extended")
 class TransientFieldsInGraphsTests {
 
+    private static final String SEND = "raftify.proposal.send-transient-fields";
+
     private static final String ACCOUNTS = """
         enum Role { READER, WRITER }
         static class Device { String id = "phone"; transient char[] pin = new char[0]; transient Signup owner; }
@@ -73,6 +75,62 @@ class TransientFieldsInGraphsTests {
             assertThat(member.call("last")).isEqualTo("ann [READER, WRITER] null {} 0 true");
             assertThat(member.node().warnings().get("inexactValues")).contains("transient value");
         });
+    }
+
+    @Test
+    void aPropertySendsTheTransientValuesOfAnArgumentButNotOfAResult() throws IOException {
+        CompiledApp app = new CompiledApp(directory, ACCOUNTS);
+        app.run(app.context("Accounts").withPropertyValues(SEND + "=true"), "Accounts", member -> {
+            member.call("add", app.call("Accounts", "sample"));
+
+            assertThat(member.call("last")).isEqualTo("ann [READER, WRITER] secret {api=secret} 6 true");
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+            assertThat(app.call("Accounts", "describe", member.call("make"))).isEqualTo("null {} 0 true");
+        });
+    }
+
+    @Test
+    void theStartNamesATransientFieldThatACommandReads() throws IOException {
+        assertThat(adviceAtStart("Set<Thread.State> flags;", false))
+                .contains("App.java:", "Priced.discount", SEND)
+                .doesNotContain("password", "cached", "lock", "Tally");
+    }
+
+    @Test
+    void theStartDoesNotOfferThePropertyForAValueThatIsAlwaysATree() throws IOException {
+        assertThat(adviceAtStart("", false)).contains("Priced.discount").doesNotContain(SEND);
+        assertThat(adviceAtStart("", true)).contains("Priced.discount");
+    }
+
+    @Test
+    void theStartIsQuietIfTheFieldArrives() throws IOException {
+        String equals =
+                "@Override public boolean equals(Object other) { return discount == ((Order) other).discount; }";
+
+        assertThat(adviceAtStart(equals, false)).isEmpty();
+    }
+
+    private String adviceAtStart(String memberOfOrder, boolean sends) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+            static class Priced { transient int discount; int discount() { return discount; } }
+            static class Tally { transient int calls; }
+            static class Order extends Priced {
+                int cents; transient String password; transient Integer cached; final transient Object lock = new Object();
+                int gross() { synchronized (lock) { if (cached == null) cached = cents; return cached; } }
+                %s
+            }
+            public static class Till {
+                @ReplicatedState Tally tally = new Tally();
+                @ReplicatedCommand("charge") public int charge(Order order) { return order.gross() - order.discount() + tally.calls; }
+            }
+            """.formatted(memberOfOrder));
+        StringBuilder advice = new StringBuilder();
+        app.run(
+                ReplicationTestSupport.checking(DeterminismCheck.STRICT, app.context("Till"))
+                        .withPropertyValues(SEND + "=" + sends),
+                "Till",
+                member -> advice.append(member.node().warnings().getOrDefault("inexactValues", "")));
+        return advice.toString();
     }
 
     @Test

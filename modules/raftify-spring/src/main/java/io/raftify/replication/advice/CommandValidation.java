@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -24,12 +25,16 @@ final class CommandValidation implements MethodInterceptor {
 
     private final MethodInterceptor validation;
 
-    private CommandValidation(MethodInterceptor validation) {
+    /** Whether preview 5 has written the entry. That release also replaced a message of the application. */
+    private final BooleanSupplier ofPreview5;
+
+    private CommandValidation(MethodInterceptor validation, BooleanSupplier ofPreview5) {
         this.validation = validation;
+        this.ofPreview5 = ofPreview5;
     }
 
     /** Null if the interceptor's validator cannot be given another clock. */
-    static @Nullable MethodInterceptor of(MethodInterceptor original, InstantSource time) {
+    static @Nullable MethodInterceptor of(MethodInterceptor original, InstantSource time, BooleanSupplier ofPreview5) {
         if (original.getClass() != MethodValidationInterceptor.class) {
             return null;
         }
@@ -46,7 +51,7 @@ final class CommandValidation implements MethodInterceptor {
                     .clockProvider(() ->
                             time.withZone(factory.getClockProvider().getClock().getZone()))
                     .getValidator();
-            return new CommandValidation(new MethodValidationInterceptor(() -> validator, adapts));
+            return new CommandValidation(new MethodValidationInterceptor(() -> validator, adapts), ofPreview5);
         } catch (RuntimeException unsupported) {
             log.debug("Validation inside commands keeps the clock of its validator", unsupported);
             return null;
@@ -73,7 +78,9 @@ final class CommandValidation implements MethodInterceptor {
             String message = String.valueOf(invalid.getMessage());
             boolean isGenerated =
                     message.length() == sorted.length() && parts.stream().allMatch(message::contains);
-            throw isGenerated ? new ConstraintViolationException(sorted, violations) : invalid;
+            throw isGenerated || ofPreview5.getAsBoolean()
+                    ? new ConstraintViolationException(sorted, violations)
+                    : invalid;
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -59,12 +60,16 @@ public final class NestedAdvice {
     /** For the methods that commands are known to call: whether they use a database or anything else outside the member. */
     private final Map<Method, Boolean> external = new ConcurrentHashMap<>();
 
+    /** As {@link #external}, for the entries of preview 5. */
+    private final Map<Method, Boolean> externalInPreview5 = new ConcurrentHashMap<>();
+
     /** For the same methods: whether they may use an object that requests use too. */
     private final Map<Method, Boolean> guarded = new ConcurrentHashMap<>();
 
     private final Set<String> needingRules = new ConcurrentSkipListSet<>();
     private final Set<String> namedAtStartup = ConcurrentHashMap.newKeySet();
     private volatile IntSupplier formatLevel = () -> 1;
+    private volatile BooleanSupplier ofPreview5 = () -> false;
 
     /** Numbers the tasks of the running command. */
     private final Map<CommandContext, AsyncTask> starters = Collections.synchronizedMap(new WeakHashMap<>());
@@ -74,9 +79,10 @@ public final class NestedAdvice {
         this.gate = gate;
     }
 
-    /** Takes the level of the entry that is being applied. */
-    public void useFormatLevel(IntSupplier level) {
-        formatLevel = level;
+    /** Takes the level of the entry that is being applied, and whether preview 5 has written it. */
+    public void followEntries(IntSupplier level, BooleanSupplier ofPreview5) {
+        this.formatLevel = level;
+        this.ofPreview5 = ofPreview5;
     }
 
     /** Applies the rules to a bean's proxies. The methods are its commands and queries. */
@@ -121,7 +127,12 @@ public final class NestedAdvice {
                 MethodInterceptor inCommand = skipping(waiting, type, skipped);
                 yield call -> (appliesNow() ? inCommand : waiting).invoke(call);
             }
-            case TRANSACTION, RETRY -> skipping(advice, type, skipped);
+            case TRANSACTION, RETRY -> {
+                MethodInterceptor current = skipping(advice, type, skipped);
+                MethodInterceptor earlier =
+                        skipping(advice, type, method -> isLocal(method, externalInPreview5, replicated));
+                yield call -> (ofPreview5.getAsBoolean() ? earlier : current).invoke(call);
+            }
             case CACHE ->
                 caches.unlessInDoubt(
                         () -> !gate.exposure().mayRead(false),
@@ -138,9 +149,13 @@ public final class NestedAdvice {
         return switch (kind) {
             case ASYNC, LEADER_ONLY -> replicated.contains(method);
             case LIMIT -> !needsLimit(method, replicated);
-            case TRANSACTION, RETRY -> !external.getOrDefault(method, !replicated.contains(method));
+            case TRANSACTION, RETRY -> isLocal(method, external, replicated);
             default -> false;
         };
+    }
+
+    private static boolean isLocal(Method method, Map<Method, Boolean> external, Set<Method> replicated) {
+        return !external.getOrDefault(method, !replicated.contains(method));
     }
 
     /** Whether any method of the bean is behind a concurrency limit. */
@@ -167,8 +182,8 @@ public final class NestedAdvice {
     private @Nullable MethodInterceptor validationFor(MethodInterceptor advice) {
         Optional<MethodInterceptor> known = validations.get(advice);
         if (known == null) {
-            known = Optional.ofNullable(
-                    CommandValidation.of(advice, new CommandAwareClock(InstantSource.system(), gate)));
+            known = Optional.ofNullable(CommandValidation.of(
+                    advice, new CommandAwareClock(InstantSource.system(), gate), () -> ofPreview5.getAsBoolean()));
             validations.put(advice, known);
         }
         return known.orElse(null);
@@ -210,6 +225,7 @@ public final class NestedAdvice {
         Method method = Declarations.own(call.method(), type);
         String name = type.getSimpleName() + "." + Declarations.describe(method);
         external.merge(method, call.external(), Boolean::logicalOr);
+        externalInPreview5.merge(method, call.externalInPreview5(), Boolean::logicalOr);
         guarded.merge(method, call.external() || call.shared(), Boolean::logicalOr);
         List<Problem> problems = new ArrayList<>();
         for (Advisor installed : advisorsOf(bean, type, method).toList()) {

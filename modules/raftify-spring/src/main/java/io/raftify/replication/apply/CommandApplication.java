@@ -30,6 +30,7 @@ import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.StoredWrites;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,10 @@ public final class CommandApplication {
     private final Supplier<AtomicScopes> scopes;
     private final Supplier<StoredWriteRules> storedWrites;
     private final IntSupplier formatLevel;
+
+    /** Whether preview 5 has written the entry. A retry must then get the transient values that the first call got. */
+    private final BooleanSupplier ofPreview5;
+
     private final TimerAccess timers;
     private final ThrownHere thrownHere;
     private final CommandWatch watch;
@@ -67,6 +72,7 @@ public final class CommandApplication {
             Supplier<AtomicScopes> scopes,
             Supplier<StoredWriteRules> storedWrites,
             IntSupplier formatLevel,
+            BooleanSupplier ofPreview5,
             TimerAccess timers,
             ThrownHere thrownHere,
             CommandWatch watch) {
@@ -75,6 +81,7 @@ public final class CommandApplication {
         this.scopes = scopes;
         this.storedWrites = storedWrites;
         this.formatLevel = formatLevel;
+        this.ofPreview5 = ofPreview5;
         this.timers = timers;
         this.thrownHere = thrownHere;
         this.watch = watch;
@@ -240,7 +247,7 @@ public final class CommandApplication {
         CborCommandCodec.ResultCheck check;
         try {
             value = encode(command, result);
-            check = cbor.checkResult(command.method(), result, value);
+            check = cbor.checkResult(command.method(), result, value, ofPreview5.getAsBoolean());
             value = cbor.inStableOrder(command.method(), result, value);
         } catch (ThrownException noTree) {
             boolean allowed = noTree.getCause() instanceof UnencodableResultException

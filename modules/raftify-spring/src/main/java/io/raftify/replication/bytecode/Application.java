@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 
 /** The objects of an application context, as the analysis of its code needs them. */
 @NullMarked
@@ -39,6 +40,9 @@ public interface Application {
 
     /** Whether a bean of the type has a concurrency limit, or does not exist yet. */
     boolean mayHaveLimit(Class<?> type);
+
+    /** Whether every value of the type is deeply immutable. */
+    boolean isImmutable(ResolvableType type);
 
     boolean isMock(Object object);
 

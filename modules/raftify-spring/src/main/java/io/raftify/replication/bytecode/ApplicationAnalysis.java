@@ -43,11 +43,17 @@ public final class ApplicationAnalysis {
      * @param receiver the type that the call names
      * @param method the method that runs
      * @param external whether that method can do I/O, publish Spring events or run unknown code
+     * @param externalInPreview5 what preview 5 took {@code external} to be
      * @param shared whether that method may have a concurrency limit, and can use an unreplicated object that may not be thread-safe
      * @param place null if only {@code @Deterministic} methods make the call
      */
     public record NestedCall(
-            Class<?> receiver, Method method, boolean external, boolean shared, Finding.@Nullable Place place) {}
+            Class<?> receiver,
+            Method method,
+            boolean external,
+            boolean externalInPreview5,
+            boolean shared,
+            Finding.@Nullable Place place) {}
 
     private static final Pattern NAMES_TASK =
             Pattern.compile("io/raftify/annotation/CommandContext (schedule|scheduleAt|cancel)\\(");
@@ -66,6 +72,7 @@ public final class ApplicationAnalysis {
 
     private Map<Class<?>, Set<String>> doubtfulProxyFields = Map.of();
     private Map<String, String> settingValues = Map.of();
+    private Map<Field, String> transientReads = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
 
     /** @param ownForm the interface of beans that serialize themselves */
@@ -93,39 +100,32 @@ public final class ApplicationAnalysis {
                             entries.keySet().stream(),
                             state.constructedClasses().flatMap(this::constructorsOf))
                     .toList());
-            Findings found = new Findings(commands, findings);
             Settings settings = new Settings(commands);
-            InputRule inputs = new InputRule(commands, settings, found);
-            commands.sites().forEach(inputs::check);
-            DefaultTexts texts = new DefaultTexts(commands);
-            commands.sites().forEach(site -> new WriteRule(commands, found).checkInCommand(site, texts));
+            Rules rules = new Rules(commands, settings);
+            findings.addAll(rules.checkCommands());
             commands.calls().filter(call -> call.is(NAMES_TASK)).forEach(call -> addTask(commands, call));
-            found.sites().forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
-            addNestedCalls(commands, found, commands.leadingTo(inputs.externalCalls()));
+            rules.inCommands()
+                    .sites()
+                    .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
+            addNestedCalls(commands, rules.inCommands(), rules.inputs());
+            transientReads = new TransientReads(commands).find();
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),
                             state.implicitMethods().map(Signature::exactly))
                     .toList());
-            Findings inQueries = new Findings(queries, findings);
-            WriteRule writes = new WriteRule(queries, inQueries);
-            queries.sites().forEach(site -> writes.checkInQuery(site, commands));
-            commands.sites().forEach(new ConstantRule(commands, found)::check);
-            queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
-            DerivedRule derived = new DerivedRule(commands, found);
-            commands.sites().forEach(site -> derived.check(commands, site, found));
-            queries.sites().forEach(site -> derived.check(queries, site, inQueries));
+            findings.addAll(rules.checkWith(queries));
             state.users()
                     .forEach((value, bean) -> unfitDerivedFields
                             .computeIfAbsent(bean, none -> new ArrayList<>())
-                            .addAll(derived.unfitFieldsOf(value)));
+                            .addAll(rules.derived().unfitFieldsOf(value)));
             // These two checks guess where to look, so what they cannot read is no gap.
             Collaborators beyond = new Collaborators(files, application, code, state, ignored -> {});
             checkInitializers(beyond.reachOf(initializers(state, commands)));
             checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond);
 
             settingValues = new SettingValues(commands, settings).read();
-            if (unread.isEmpty() && !inputs.leavesTheCallGraph()) {
+            if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
                 fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
             }
         } catch (RuntimeException | LinkageError unreadable) {
@@ -146,7 +146,7 @@ public final class ApplicationAnalysis {
     private void checkInitializers(Reach reach) {
         List<Finding> found = new ArrayList<>();
         reach.sites().forEach(new InputRule(reach, new Settings(reach), new Findings(reach, found))::check);
-        found.stream().filter(Finding::basic).forEach(findings::add);
+        found.stream().filter(Finding::isDirect).forEach(findings::add);
     }
 
     /** Only a use in code that is known to run may fail the start. */
@@ -226,9 +226,12 @@ public final class ApplicationAnalysis {
                 .map(each -> new Signature(type, each.name, each.desc, false));
     }
 
-    private void addNestedCalls(Reach commands, Findings found, Set<Node> external) {
+    private void addNestedCalls(Reach commands, Findings found, InputRule inputs) {
+        Set<Node> external = commands.leadingTo(inputs.externalCalls());
+        SingletonSupplier<Set<Node>> externalInPreview5 =
+                SingletonSupplier.of(() -> commands.leadingTo(inputs.externalCallsOfPreview5()));
         Application application = commands.application();
-        SingletonSupplier<Set<Node>> sharing = SingletonSupplier.of(new SharedUses(commands)::users);
+        SingletonSupplier<SharedUses> sharing = SingletonSupplier.of(() -> new SharedUses(commands, external));
         for (Call call : commands.calls().toList()) {
             Signature named = commands.signature(call);
             if (named == null
@@ -240,10 +243,15 @@ public final class ApplicationAnalysis {
             for (Body body : commands.bodies(call)) {
                 Classes.declared(body.owner(), call.name() + call.descriptor()).forEach(method -> {
                     boolean shared = application.mayHaveLimit(named.owner())
-                            && (sharing.obtain().contains(body)
-                                    || !Stream.of(method.getParameterTypes()).allMatch(SharedUses::isThreadSafe));
+                            && sharing.obtain().mayShare(call, body, method);
                     Finding.Place place = found.placeOf(call, Deterministic.Kind.ADVICE);
-                    nestedCalls.add(new NestedCall(named.owner(), method, external.contains(body), shared, place));
+                    nestedCalls.add(new NestedCall(
+                            named.owner(),
+                            method,
+                            external.contains(body),
+                            externalInPreview5.obtain().contains(body),
+                            shared,
+                            place));
                 });
             }
         }
@@ -283,6 +291,11 @@ public final class ApplicationAnalysis {
     /** The fields of beans that no command uses, such as the mailer of an effect. Null if commands can run code that was not followed. */
     public @Nullable Set<Field> fieldsOfOtherCode() {
         return fieldsOfOtherCode;
+    }
+
+    /** The transient fields whose values commands read without computing them, each with one such place. */
+    public Map<Field, String> transientReads() {
+        return transientReads;
     }
 
     public List<NestedCall> nestedCalls() {

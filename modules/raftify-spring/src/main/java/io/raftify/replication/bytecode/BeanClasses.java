@@ -70,6 +70,10 @@ final class BeanClasses {
                 .forEach(admitted::add);
     }
 
+    boolean isLibrary(String name) {
+        return application.isLibrary(name);
+    }
+
     boolean isInOwnPackage(String name) {
         return packages.contains(packageOf(name));
     }

@@ -40,7 +40,7 @@ final class DefaultTexts {
 
     /** Reports the calls whose default texts a stored value may contain. */
     void check(SourceValue stored, Findings findings) {
-        if (!conversions.isEmpty()) {
+        if (reach.isExtended() && !conversions.isEmpty()) {
             new Trace(reach, stored)
                     .originsBy(call -> call.is(KEEPS_TEXT) ? call.arguments() : List.of()).stream()
                             .filter(conversions::containsKey)

@@ -21,7 +21,7 @@ import org.springframework.util.MultiValueMap;
 @NullMarked
 final class DerivedRule {
 
-    private static final Set<Integer> EMPTY =
+    static final Set<Integer> EMPTY =
             Set.of(Opcodes.ACONST_NULL, Opcodes.ICONST_0, Opcodes.LCONST_0, Opcodes.FCONST_0, Opcodes.DCONST_0);
     private static final int MAX_METHODS = 200;
 

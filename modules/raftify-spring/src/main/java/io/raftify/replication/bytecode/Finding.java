@@ -4,13 +4,19 @@ import io.raftify.annotation.Deterministic;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Code that could make members differ.
- *
- * @param basic whether it is a well-known mistake in the bean's own packages or values. Only those fail a start with {@code check=fail}
- */
+/** Code that could make members differ. */
 @NullMarked
-public record Finding(Place place, Problem problem, boolean basic) {
+public record Finding(Place place, Problem problem, Grade grade) {
+
+    /** At which levels of the check a finding fails the start, the most severe first. */
+    public enum Grade {
+        /** A well-known mistake in the bean's own packages or values. It fails with {@code fail} and {@code strict}. */
+        DIRECT,
+        /** It fails only with {@code strict}. */
+        INDIRECT,
+        /** It never fails, because a release has started such code with {@code strict}. Every new or wider check has this grade. */
+        ADVICE
+    }
 
     /**
      * A line of code.
@@ -39,6 +45,14 @@ public record Finding(Place place, Problem problem, boolean basic) {
     public String text() {
         return headline() + ": " + problem.why + (place.entry != null ? " It runs in " + place.entry + ". " : " ")
                 + problem.remedy;
+    }
+
+    public boolean isDirect() {
+        return grade == Grade.DIRECT;
+    }
+
+    Finding asAdvice() {
+        return new Finding(place, problem, Grade.ADVICE);
     }
 
     /** The place and the problem. */

@@ -38,7 +38,7 @@ final class Findings {
         Finding.Place place = placeOf(site, cause.kind());
         if (place != null) {
             sites.computeIfAbsent(cause.kind(), none -> new ArrayList<>()).add(site);
-            found.add(new Finding(place, cause.problem(detail), basic));
+            found.add(new Finding(place, cause.problem(detail), basic ? Finding.Grade.DIRECT : Finding.Grade.INDIRECT));
         }
     }
 

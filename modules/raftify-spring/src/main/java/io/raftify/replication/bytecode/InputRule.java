@@ -33,6 +33,7 @@ import org.springframework.beans.factory.annotation.Value;
 final class InputRule {
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
+    private static final Set<Cause> EXTERNAL = Set.of(Cause.IO, Cause.EVENT, Cause.GENERATED);
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
 
     /** Calls on a clock or generator. One that the command has created is as good as its inputs; one in a field restarts with the process. */
@@ -64,6 +65,30 @@ final class InputRule {
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
     List<Site> externalCalls() {
         return external;
+    }
+
+    /**
+     * The calls that preview 5 took for external ones. It judged a call by all supertypes of its receiver, and so included methods such
+     * as {@code ApplicationContext.getBean}.
+     */
+    List<Site> externalCallsOfPreview5() {
+        Map<Signature, Optional<Cause>> known = new HashMap<>();
+        List<Site> found = new ArrayList<>(external);
+        for (Call call : reach.calls().toList()) {
+            Signature signature = reach.signature(call);
+            if (signature != null && !call.name().equals("<init>")) {
+                known.computeIfAbsent(signature, this::causeByAllSupertypes)
+                        .filter(cause -> EXTERNAL.contains(cause) && !isHarmless(cause, call))
+                        .ifPresent(cause -> found.add(call));
+            }
+        }
+        return found;
+    }
+
+    private Optional<Cause> causeByAllSupertypes(Signature call) {
+        return keysOf(call, Classes.withSupertypes(call.owner()))
+                .flatMap(Cause::of)
+                .findFirst();
     }
 
     /** Whether the checked calls can lead to code that the analysis does not follow, such as the listeners of a Spring event. */
@@ -107,7 +132,7 @@ final class InputRule {
         if (!printsToConsole(call)) {
             findings.add(cause, call, call.describe(), basic);
         }
-        if (cause == Cause.IO || cause == Cause.EVENT || cause == Cause.GENERATED) {
+        if (EXTERNAL.contains(cause)) {
             external.add(call);
         }
     }
@@ -134,11 +159,16 @@ final class InputRule {
                         call.passedAs(KOTLIN_RANDOM::equals))
                 .flatMap(generator ->
                         new Trace(reach, generator).origins(lazy -> lazy.owner().equals("kotlin/Lazy")).stream())
+                .filter(origin -> reach.isExtended() || isKotlinsDefaultGenerator(origin))
                 .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC
                         || Stream.ofNullable(reach.field(origin)).anyMatch(reach::isLongLived));
         if (outlivesTheCommand && !LoggedValues.isOnlyLogged(reach, call)) {
             findings.add(Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
         }
+    }
+
+    private static boolean isKotlinsDefaultGenerator(Site origin) {
+        return origin.instruction() instanceof FieldInsnNode field && field.owner.equals(KOTLIN_RANDOM);
     }
 
     /** The constructor of an entity may have run before any command. */
@@ -155,6 +185,9 @@ final class InputRule {
     /** The caller's value, such as its user or tenant, does not reach the thread that applies the command. */
     private void checkThreadLocal(Call call) {
         threadLocalsOf(call, "get")
+                .filter(field -> reach.isExtended()
+                        || reach.fields(reach.sources(call.receiver())).anyMatch(field::equals))
+                .filter(field -> !LoggedValues.isOnlyLogged(reach, call))
                 .filter(field -> reach.assignedValues(field)
                         .anyMatch(value -> value.instruction() instanceof TypeInsnNode created
                                 && created.desc.endsWith("ThreadLocal")))
@@ -258,7 +291,11 @@ final class InputRule {
                 ? Stream.empty()
                 : Classes.withSupertypes(call.owner())
                         .filter(type -> Classes.declaresInstanceMethod(type, call.name() + call.descriptor()));
-        return Stream.concat(Stream.of(call.owner()), declaring.flatMap(Classes::withSupertypes))
+        return keysOf(call, declaring.flatMap(Classes::withSupertypes));
+    }
+
+    private Stream<String> keysOf(Signature call, Stream<Class<?>> supertypes) {
+        return Stream.concat(Stream.of(call.owner()), supertypes)
                 .distinct()
                 .filter(type -> !reach.applicationCode().contains(type))
                 .map(type -> Type.getInternalName(type) + " " + call.name() + call.descriptor());
@@ -351,7 +388,7 @@ final class InputRule {
 
     /** The values from which an instruction takes its order. A lambda's result counts, as in {@code computeIfAbsent}. */
     private List<SourceValue> orderOf(Call call) {
-        return call.isLater() && own.contains(call)
+        return reach.isExtended() && call.isLater() && own.contains(call)
                 ? reach.targets(call).stream().flatMap(Code::results).toList()
                 : HashOrder.handedOn(call);
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings what may pass the proxy or use the state outside commands and queries
  * @param accessors the methods that read the state although they are neither commands nor queries, such as getters
  * @param stateFields the names of the fields that can hold mutable state or a view of it
+ * @param possibleViews those of them that may as well hold a copy
  * @param readOnClients the first read of the state that would return the initial value on a client; null if there is none
  * @param unread why the bean or some of the classes that it uses were not inspected; null if all were
  */
@@ -20,6 +21,7 @@ public record Inspection(
         List<Finding> findings,
         Set<Method> accessors,
         Set<String> stateFields,
+        Set<String> possibleViews,
         @Nullable Refusal readOnClients,
         @Nullable String unread) {
 
@@ -51,7 +53,13 @@ public record Inspection(
                 return of(program);
             } catch (RuntimeException | LinkageError unreadable) {
                 return new Inspection(
-                        List.of(), List.of(), Set.of(), Set.of(), null, String.valueOf(unreadable.getMessage()));
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        null,
+                        String.valueOf(unreadable.getMessage()));
             }
         });
     }
@@ -71,6 +79,7 @@ public record Inspection(
                 report.findings(),
                 state.methods(),
                 state.fieldNames(),
+                state.possibleViewNames(),
                 state.readOnClients(report),
                 program.classes().unread());
     }

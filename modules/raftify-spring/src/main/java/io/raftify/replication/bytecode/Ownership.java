@@ -132,13 +132,13 @@ final class Ownership {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
             trace.add(first, within(ELEMENT, path), step.calls());
-        } else if (call.is(CASTS)) {
+        } else if (isFollowedCast(call)) {
             indirect = true;
             trace.add(call.passed().get(0), path, step.calls());
         } else if (path.isEmpty()) {
             return;
         } else if (call.is(COPIES)
-                || (call.is(MAPS) && callsPassedTo(call).anyMatch(function -> function.is(CASTS)))
+                || (call.is(MAPS) && callsPassedTo(call).anyMatch(this::isFollowedCast))
                 || callsPassedTo(call)
                         .anyMatch(collector ->
                                 collector.is(COLLECTS) && call.name().equals("collect"))) {
@@ -151,6 +151,10 @@ final class Ownership {
                     .forEach(lambda -> trace.addResults(
                             lambda, call.name().equals("map") ? Trace.rest(path) : path, step.calls()));
         }
+    }
+
+    private boolean isFollowedCast(Call call) {
+        return reach.isExtended() && call.is(CASTS);
     }
 
     private Stream<Call> callsPassedTo(Call call) {

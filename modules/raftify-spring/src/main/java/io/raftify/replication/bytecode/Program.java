@@ -62,7 +62,7 @@ final class Program {
             if (call.passedAs(classes::hasMarks).findAny().isPresent()) {
                 classes.admit(call.owner());
             }
-            Code target = resolve(call);
+            Code target = isCallbackOfOtherPackage(call) ? null : resolve(call);
             if (target != null) {
                 targets.put(call, target);
                 callers.add(target, call);
@@ -98,6 +98,13 @@ final class Program {
         return named != null && !classes.isOwn(named) && BeanClasses.isAnnotated(named.annotations(), MARKED)
                 ? null
                 : named;
+    }
+
+    /** Whether a constructor of another package creates this lambda. Nothing is known of when it runs. */
+    boolean isCallbackOfOtherPackage(Call call) {
+        return call.isLater()
+                && call.code().name().equals("<init>")
+                && !classes.isInOwnPackage(call.code().owner().name);
     }
 
     /** Which method a call on the bean runs; null if it has none that is the user's. */
@@ -175,7 +182,9 @@ final class Program {
         boolean hasBean = false;
         if (site instanceof Call call && call.name().equals("<init>") && !classes.isOwn(call.owner())) {
             type = classes.find(call.owner());
-            hasBean = call.passedAs(classes::isOwn).findAny().isPresent();
+            // An object of another package may be called only inside commands. It is a finding if it keeps the bean.
+            hasBean = classes.isInOwnPackage(call.owner())
+                    && call.passedAs(classes::isOwn).findAny().isPresent();
         } else if (site.opcode() == Opcodes.GETSTATIC && site.code().isKotlin()) {
             type = classes.find(((FieldInsnNode) site.instruction()).owner);
         }

@@ -37,6 +37,7 @@ import org.springframework.util.ReflectionUtils;
 record ProxyFieldRule(Application application, Collaborators source) {
 
     private static final Pattern LOOKS_UP_BEAN = Pattern.compile("org/springframework/\\S+ get(Object|Bean|If)");
+    private static final Pattern UNWRAPS = Pattern.compile("org/springframework/(aop|test)/\\S+ get\\w*Target");
     private static final String CALLS = ".*/(PostConstruct|Inject|Autowired|Bean|Scheduled|\\w*(Mapping|Listener));";
     private static final Pattern CALLBACK =
             Pattern.compile("afterPropertiesSet\\(\\)V|run\\((\\[Ljava/lang/String|\\S+/ApplicationArguments);\\)V");
@@ -110,6 +111,10 @@ record ProxyFieldRule(Application application, Collaborators source) {
         }
         List<Site> origins = new Trace(reach, site.receiver(), ProxyFieldRule::endsTrace)
                 .origins(call -> !call.isStatic() && call.owner().startsWith("java/"));
+        if (origins.stream().anyMatch(origin -> origin instanceof Call call && call.is(UNWRAPS))) {
+            // The code tells the proxy from the bean, and the trace does not follow conditions.
+            return null;
+        }
         return origins.stream().anyMatch(origin -> isProxy(reach, origin, site, field.getDeclaringClass()))
                 ? field
                 : null;

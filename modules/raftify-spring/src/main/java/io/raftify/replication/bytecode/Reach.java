@@ -34,6 +34,7 @@ import org.springframework.util.MultiValueMap;
 final class Reach {
 
     private final Collaborators source;
+    private final boolean extended;
 
     private final HeldObjects objects;
     private final CallGraph graph;
@@ -53,6 +54,11 @@ final class Reach {
 
     /** Takes a completed graph. */
     Reach(Collaborators source, HeldObjects objects, Collection<Signature> entries) {
+        this(source, objects, entries, true);
+    }
+
+    private Reach(Collaborators source, HeldObjects objects, Collection<Signature> entries, boolean extended) {
+        this.extended = extended;
         this.source = source;
 
         this.entries = entries;
@@ -71,6 +77,19 @@ final class Reach {
                 .forEach(call -> targets(call).forEach(target -> callers.add(target, call)));
         sites().filter(Site::isAssignment)
                 .forEach(site -> fields(Stream.of(site)).forEach(field -> writes.add(field, site)));
+    }
+
+    /**
+     * Whether the rules may find more than they did when {@code check=strict} was released. A new or wider rule must ask this, so that
+     * its findings are {@linkplain Finding.Grade#ADVICE advice}.
+     */
+    boolean isExtended() {
+        return extended;
+    }
+
+    /** The same code, for the rules whose findings may fail a start. */
+    Reach withoutExtensions() {
+        return new Reach(source, objects, entries, false);
     }
 
     private Map<Node, Node> reachedWithout(Predicate<Code> skipped) {
@@ -221,9 +240,9 @@ final class Reach {
         return assignments(field).stream().flatMap(assignment -> sources(assignment.operand(0)));
     }
 
-    /** The values that the field's own class assigns to it, and those that reachable code assigns. */
+    /** The values that the field's own class assigns to it, and if {@link #isExtended}, those that any reachable code assigns. */
     Stream<SourceValue> possibleValues(Field field) {
-        return Stream.concat(assignments(field).stream(), writes(field).stream())
+        return Stream.concat(assignments(field).stream(), extended ? writes(field).stream() : Stream.empty())
                 .map(assignment -> assignment.operand(0));
     }
 

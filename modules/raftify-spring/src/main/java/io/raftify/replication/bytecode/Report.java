@@ -44,7 +44,7 @@ final class Report {
     void add(Cause cause, Site site, String detail) {
         BeanClasses classes = program.classes();
         Finding.Place place = new Finding.Place(classes.bean(), site.place(), classes.describe(site.code()), null);
-        findings.add(new Finding(place, cause.problem(detail), true));
+        findings.add(new Finding(place, cause.problem(detail), Finding.Grade.DIRECT));
     }
 
     /** @param what the method does there, by itself or through others */

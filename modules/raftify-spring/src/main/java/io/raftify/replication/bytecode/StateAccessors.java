@@ -21,6 +21,7 @@ final class StateAccessors {
 
     private static final Pattern ADD = Pattern.compile("java/util/\\S+ (add|put|offer|push)");
 
+    private static final Pattern READS_STORED_MAP = Pattern.compile("io/raftify/replication/StoredMap (?!index)");
     private static final String ONLY_ON_MEMBERS = "Lio/raftify/\\S+/(LeaderEffect|LeaderOnly);";
 
     private final Program program;
@@ -32,18 +33,38 @@ final class StateAccessors {
     /** The fields that can hold mutable state, including those that hold a view of it. */
     private final Set<FieldNode> state;
 
+    /** Those of them that get their value from a method which was not read, and which may return a copy. */
+    private final Set<FieldNode> possibleViews;
+
     StateAccessors(Program program, List<Entry> entries) {
         this.program = program;
         this.entries = entries;
         this.streamed = fieldsUsedBy(entry -> program.classes().isOfOwnForm(entry.code()));
         this.state = fieldsUsedBy(entry -> true);
         state.removeIf(field -> isScalar(field) || !(streamed.contains(field) || BeanClasses.isState(field)));
-        state.addAll(program.codes().stream()
+        Set<FieldNode> views = viewsThrough(call -> true);
+        this.possibleViews = new HashSet<>(views);
+        possibleViews.removeAll(state);
+        possibleViews.removeAll(viewsThrough(this::isKnownToReturnViews));
+        state.addAll(views);
+    }
+
+    /** The fields that are assigned a value which the accepted calls make from the state. */
+    private Set<FieldNode> viewsThrough(Predicate<Call> through) {
+        return program.codes().stream()
                 .flatMap(code -> code.sites().stream())
                 .filter(site -> site.opcode() == Opcodes.PUTFIELD && program.ownField(site) != null)
-                .filter(site -> fieldsBehind(site.operand(0)).anyMatch(state::contains))
+                .filter(site -> fieldsBehind(site.operand(0), through).anyMatch(state::contains))
                 .map(program::ownField)
-                .toList());
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isKnownToReturnViews(Call call) {
+        return program.classes().isLibrary(call.owner()) || call.is(READS_STORED_MAP);
+    }
+
+    Set<String> possibleViewNames() {
+        return possibleViews.stream().map(field -> field.name).collect(Collectors.toSet());
     }
 
     Set<String> fieldNames() {
@@ -103,12 +124,13 @@ final class StateAccessors {
                         && code.calls()
                                 .filter(call -> call.is(ADD)
                                         && call.passed().stream().anyMatch(passed -> passed.insns.contains(result)))
-                                .anyMatch(call ->
-                                        fieldsBehind(call.receiver()).anyMatch(field -> !state.contains(field))));
+                                .anyMatch(call -> fieldsBehind(call.receiver(), any -> true)
+                                        .anyMatch(field -> !state.contains(field))));
     }
 
-    private Stream<FieldNode> fieldsBehind(SourceValue value) {
-        return program.ownFields(program.origins(value, site -> site instanceof Call call ? call.arguments() : null));
+    private Stream<FieldNode> fieldsBehind(SourceValue value, Predicate<Call> through) {
+        return program.ownFields(program.origins(
+                value, site -> site instanceof Call call && through.test(call) ? call.arguments() : null));
     }
 
     private Set<FieldNode> fieldsUsedBy(Predicate<Entry> filter) {

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClientCall;
+import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
@@ -27,7 +28,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /** Serializes a call of a command into its log entry. Thread-safe. */
 public final class CommandWriter {
@@ -38,31 +41,56 @@ public final class CommandWriter {
     static final class Entry {
 
         private final byte[] bytes;
+
+        /** Supplies a smaller form of the same command, for the case that it exceeds the size limit. Null if there is none. */
+        private final @Nullable Supplier<byte[]> compact;
+
         private final List<CallKey> keys;
         private final boolean shortLivedKey;
         private final @Nullable ClientCall client;
 
-        private Entry(byte[] bytes, List<CallKey> keys, boolean shortLivedKey, @Nullable ClientCall client) {
+        private Entry(
+                byte[] bytes,
+                @Nullable Supplier<byte[]> compact,
+                List<CallKey> keys,
+                boolean shortLivedKey,
+                @Nullable ClientCall client) {
             this.client = client;
             this.bytes = bytes;
+            this.compact = compact;
             this.keys = keys;
             this.shortLivedKey = shortLivedKey;
         }
 
         CompletableFuture<byte[]> propose(RaftNode node, Duration timeout) {
-            if (keys.size() < 2) {
-                return propose(node, keys.isEmpty() ? null : keys.get(0), timeout);
-            }
-            return TwoDigestProposal.start(keys.get(0), keys.get(1), timeout, (key, left) -> propose(node, key, left));
+            CompletableFuture<byte[]> proposed = propose(node, bytes, timeout);
+            return compact != null && isTooLarge(proposed) ? propose(node, compact.get(), timeout) : proposed;
         }
 
-        private CompletableFuture<byte[]> propose(RaftNode node, @Nullable CallKey key, Duration timeout) {
+        /** A member checks the size of a command before it returns the future. */
+        private static boolean isTooLarge(CompletableFuture<byte[]> proposed) {
+            return proposed.isCompletedExceptionally()
+                    && proposed.handle((answer, failure) -> NestedExceptionUtils.getMostSpecificCause(failure)
+                                    instanceof ProposalTooLargeException)
+                            .join();
+        }
+
+        private CompletableFuture<byte[]> propose(RaftNode node, byte[] command, Duration timeout) {
+            if (keys.size() < 2) {
+                return propose(node, command, keys.isEmpty() ? null : keys.get(0), timeout);
+            }
+            return TwoDigestProposal.start(
+                    keys.get(0), keys.get(1), timeout, (key, left) -> propose(node, command, key, left));
+        }
+
+        private CompletableFuture<byte[]> propose(
+                RaftNode node, byte[] command, @Nullable CallKey key, Duration timeout) {
             if (client != null) {
-                return node.proposeForClient(bytes, client, key, shortLivedKey, timeout);
+                return node.proposeForClient(command, client, key, shortLivedKey, timeout);
             }
             return key != null && shortLivedKey
-                    ? node.proposeWithShortLivedKey(bytes, key, timeout)
-                    : node.propose(bytes, key, timeout);
+                    ? node.proposeWithShortLivedKey(command, key, timeout)
+                    : node.propose(command, key, timeout);
         }
     }
 
@@ -144,9 +172,18 @@ public final class CommandWriter {
         boolean shortLivedKey = declaredKey == null && KeyedCalls.isShortLived(remoteKey);
         return new Entry(
                 command.build().toByteArray(),
+                codecs.mayRepeatArguments(payload)
+                        ? () -> withPayload(command, codecs.withoutRepeatedTrees(method, written, payload))
+                        : null,
                 keys,
                 shortLivedKey,
                 session == null && remote != null ? remote.keyed() : session);
+    }
+
+    private static byte[] withPayload(CommandEnvelope.Builder command, byte[] payload) {
+        return command.setPayload(UnsafeByteOperations.unsafeWrap(payload))
+                .build()
+                .toByteArray();
     }
 
     /** The call's key with each digest of the arguments that may be stored; a new key is stored with the first. */

@@ -256,6 +256,12 @@ public final class CborCommandCodec implements CommandCodec {
 
     /** Compares a result with what its payload is decoded as. */
     public ResultCheck checkResult(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
+        return checkResult(method, result, payload, false);
+    }
+
+    /** As {@link #checkResult(ReplicatedMethod, Object, byte[])}. A graph beside a complete tree can keep the transient values. */
+    public ResultCheck checkResult(
+            ReplicatedMethod method, @Nullable Object result, byte[] payload, boolean keepsTransientFields) {
         if (ValueChecks.isAlwaysExact(result) || method.resultType() == void.class) {
             return ResultCheck.EXACT;
         }
@@ -281,7 +287,9 @@ public final class CborCommandCodec implements CommandCodec {
         }
         try {
             return new ResultCheck(
-                    problem, graphOf(type, result, losses), type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
+                    problem,
+                    graphOf(type, result, keepsTransientFields ? null : losses),
+                    type.hasTree(result) ? 0 : ValueChecksum.ofGraph(result));
         } catch (UnfitValueException noGraph) {
             String lost = losses == null ? null : losses.behavior() != null ? losses.behavior() : losses.unsorted();
             if (problem.isEmpty() && lost != null) {

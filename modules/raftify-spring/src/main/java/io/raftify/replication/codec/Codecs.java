@@ -30,11 +30,15 @@ public final class Codecs {
         boolean accepts(ReplicatedMethod method, int argument, Object given, Object decoded);
     }
 
+    /** With this property, the graph of an argument has the values of its transient fields. */
+    public static final String SEND_TRANSIENT_FIELDS = "raftify.proposal.send-transient-fields";
+
     private static final Logger log = LoggerFactory.getLogger(Codecs.class);
 
     private final CommandCodec primary;
     private final @Nullable ExactArguments exact;
     private final Compatibility compatibility;
+    private final boolean sendsTransientFields;
     private final Set<String> reordered = ConcurrentHashMap.newKeySet();
     private final Map<String, CommandCodec> byId = new LinkedHashMap<>();
 
@@ -42,13 +46,20 @@ public final class Codecs {
 
     /** @param primary writes; @param others read what they wrote before */
     public Codecs(CommandCodec primary, List<CommandCodec> others) {
-        this(primary, others, Compatibility.PREVIEW_5);
+        this(primary, others, Compatibility.PREVIEW_5, false);
     }
 
-    public Codecs(CommandCodec primary, List<CommandCodec> others, Compatibility compatibility) {
+    public Codecs(
+            CommandCodec primary,
+            List<CommandCodec> others,
+            Compatibility compatibility,
+            boolean sendsTransientFields) {
+        this.sendsTransientFields = sendsTransientFields;
         this.compatibility = compatibility;
         this.primary = primary;
-        this.exact = primary instanceof CborCommandCodec cbor ? new ExactArguments(cbor, compatibility) : null;
+        this.exact = primary instanceof CborCommandCodec cbor
+                ? new ExactArguments(cbor, compatibility, sendsTransientFields)
+                : null;
         byId.put(primary.id(), primary);
         for (CommandCodec other : others) {
             CommandCodec known = byId.putIfAbsent(other.id(), other);
@@ -86,6 +97,16 @@ public final class Codecs {
         return encodeExactly(method, arguments, tolerance, FormatFeature.highestLevel());
     }
 
+    /** Whether a payload of {@link #encodeExactly} may hold an argument twice, as a tree and as a graph. */
+    public boolean mayRepeatArguments(byte[] payload) {
+        return exact != null && CallPayload.mayHaveGraphs(payload);
+    }
+
+    /** A payload of {@link #encodeExactly} without the trees of the arguments that have graphs. An upcaster cannot edit those. */
+    public byte[] withoutRepeatedTrees(ReplicatedMethod method, @Nullable Object[] arguments, byte[] payload) {
+        return exact != null ? exact.withoutRepeatedTrees(method, arguments, payload) : payload;
+    }
+
     /** Everything that keeps the primary codec from serializing a type of this bean, as clauses. */
     public List<String> problemsWith(Type type, Class<?> bean) {
         return primary instanceof CborCommandCodec cbor
@@ -106,6 +127,10 @@ public final class Codecs {
     /** Names the arguments and results that were accepted without their identity or order; null if there are none. */
     public @Nullable String warning() {
         return primary instanceof CborCommandCodec cbor ? cbor.inexact().warning() : null;
+    }
+
+    public boolean sendsTransientFields() {
+        return sendsTransientFields;
     }
 
     public Compatibility compatibility() {

@@ -13,16 +13,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Serializes each argument as a tree if that keeps it as it is, and otherwise as an object graph. Thread-safe. */
 final class ExactArguments {
 
     private final CborCommandCodec codec;
     private final Compatibility compatibility;
+    private final boolean sendsTransientFields;
 
-    ExactArguments(CborCommandCodec codec, Compatibility compatibility) {
+    ExactArguments(CborCommandCodec codec, Compatibility compatibility, boolean sendsTransientFields) {
         this.codec = codec;
         this.compatibility = compatibility;
+        this.sendsTransientFields = sendsTransientFields;
     }
 
     /** See {@link Codecs#encodeExactly}. */
@@ -72,11 +75,13 @@ final class ExactArguments {
                 graphs.set(i, graphOf(ValueType.of(type), arguments[i], losses, graphsAllowed));
                 if (losses == null || losses.difference() != null) {
                     trees[i] = CallPayload.NO_TREE;
-                } else if (losses.isTreeComplete()) {
+                } else if (losses.isTreeComplete() && !sendsTransientFields) {
                     report(method, i, losses.omitted());
                 }
                 // Without a tree, the payload itself is compared for an idempotency key, so it must stay as released.
                 treesMayBeEdited &= losses != null && losses.losesOnlyOrder();
+                // An edited tree would replace the graph, and lose the transient values.
+                treesMayBeEdited &= !sendsTransientFields;
             } catch (UnfitValueException noGraph) {
                 String obstacle = Objects.requireNonNull(noGraph.getMessage());
                 if (losses == null) {
@@ -99,6 +104,22 @@ final class ExactArguments {
         byte[] payload = CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs, treesMayBeEdited);
         var unused = codec.decodeCall(method, payload);
         return payload;
+    }
+
+    /** See {@link Codecs#withoutRepeatedTrees}. */
+    byte[] withoutRepeatedTrees(ReplicatedMethod method, @Nullable Object[] arguments, byte[] payload) {
+        JsonNode written = CallPayload.graphsIn(codec.format(), payload);
+        @Nullable Object[] trees = Arrays.copyOf(arguments, method.argumentTypes().size(), Object[].class);
+        List<byte @Nullable []> graphs = new ArrayList<>();
+        for (int i = 0; i < trees.length; i++) {
+            if (written.path(i).isBinary()) {
+                trees[i] = CallPayload.NO_TREE;
+                graphs.add(written.get(i).binaryValue());
+            } else {
+                graphs.add(null);
+            }
+        }
+        return CallPayload.join(codec.format(), codec.encodeCall(method, trees), graphs, false);
     }
 
     private boolean areExact(ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded) {
@@ -125,7 +146,7 @@ final class ExactArguments {
         }
         byte[] graph;
         try {
-            graph = codec.argumentGraphs().write(type, value, tree);
+            graph = codec.argumentGraphs().write(type, value, sendsTransientFields ? null : tree);
         } catch (UnfitValueException unfit) {
             throw new UnfitValueException(". It cannot be sent as an object graph either: " + unfit.getMessage());
         }

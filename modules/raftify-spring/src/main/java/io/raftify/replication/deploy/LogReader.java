@@ -54,7 +54,7 @@ final class LogReader {
     }
 
     /** A note that cannot be read tells as little as none. */
-    private static LeaderNote noteOf(Logged entry) {
+    static LeaderNote noteOf(Logged entry) {
         try {
             return LeaderNote.parseFrom(entry.note().duplicate());
         } catch (InvalidProtocolBufferException unreadable) {
@@ -104,6 +104,10 @@ final class LogReader {
     /** The commands on trial get no verdict. */
     void replaced() {
         onTrial.clear();
+    }
+
+    boolean isOfPreview5() {
+        return EntryWriter.isPreview5(note);
     }
 
     boolean hashesEvents() {

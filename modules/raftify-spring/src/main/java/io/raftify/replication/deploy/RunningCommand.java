@@ -108,6 +108,11 @@ public final class RunningCommand {
                 && (outcome.hasException() || !shell.hash.varies(outcome.getCommand()));
     }
 
+    /** Whether a leader of preview 5 has written the running command. */
+    public boolean isOfPreview5() {
+        return shell.reader.isOfPreview5();
+    }
+
     /** Whether the leader has asked for a hash of the running command's events. */
     public boolean hashesEvents() {
         return shell.reader.hashesEvents();

@@ -1,18 +1,13 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.bytecode.RecordCode;
-import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.Immutability;
 import io.raftify.replication.types.ValueType;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -38,9 +33,6 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
             CompletionStage.class,
             Future.class);
 
-    private static final TypeFold<List<ValueType>> PARTS = TypeFold.cached(Declared::changeableParts);
-    private static final TypeFold<Boolean> MUTABLE = TypeFold.anyOrCycle(PARTS::apply, type -> !type.isUnchanging());
-
     /** Bounds the descent into a type that contains itself. */
     private static final int MAX_DEPTH = 8;
 
@@ -49,7 +41,7 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
     }
 
     private static Declared of(ResolvableType type, StateTypes state, int depth) {
-        if (!MUTABLE.apply(ValueType.of(type))) {
+        if (Immutability.isGuaranteedBy(ValueType.of(type))) {
             return IMMUTABLE;
         }
         List<ResolvableType> elements = depth < MAX_DEPTH ? elementsOf(type) : List.of();
@@ -70,22 +62,6 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
                 .map(container -> List.of(type.as(container).getGenerics()))
                 .orElse(List.of());
     }
-    /** The parts of an unchanging value, with the elements in place of a collection that a record's constructor freezes. */
-    private static List<ValueType> changeableParts(ValueType type) {
-        return type.isUnchanging()
-                ? type.parts().stream()
-                        .flatMap(part ->
-                                isFrozen(part.field()) ? part.type().arguments().stream() : Stream.of(part.type()))
-                        .toList()
-                : List.of();
-    }
-
-    private static boolean isFrozen(@Nullable Field component) {
-        return component != null
-                && Set.of(List.class, Set.class, Map.class).contains(component.getType())
-                && RecordCode.copiesDefensively(component);
-    }
-
     /** The type of a container's part. The keys and values of a map alternate. */
     Declared element(int index) {
         return elements.isEmpty() ? UNKNOWN : elements.get(index % elements.size());

@@ -7,7 +7,11 @@ import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,12 +27,14 @@ final class AdviceCheck {
     private final NestedAdvice advice;
     private final List<Class<?>> beans;
     private final ApplicationCode code;
+    private final Application application;
 
     /** By the class that declares the method. A lazy bean may need them after the start. */
     private final Map<Class<?>, List<NestedCall>> calls;
 
     AdviceCheck(NestedAdvice advice, Application application, List<NestedCall> calls) {
         this.advice = advice;
+        this.application = application;
         this.beans = application.replicatedBeans().stream()
                 .<Class<?>>map(Application.Bean::type)
                 .toList();
@@ -51,19 +57,41 @@ final class AdviceCheck {
                 .toList();
         List<Finding> findings = received.stream()
                 .flatMap(call -> advice.check(call, bean, type, replicated).stream()
-                        .flatMap(problem ->
-                                Stream.ofNullable(call.place()).map(place -> new Finding(place, problem, false))))
+                        .flatMap(problem -> Stream.ofNullable(call.place())
+                                .map(place -> new Finding(place, problem, Finding.Grade.INDIRECT))))
                 .toList();
-        if (!received.isEmpty() && holdsReplicatedBean(type)) {
+        if (!received.isEmpty() && NestedAdvice.hasLimit(bean) && reachesReplicatedBean(type)) {
             received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));
         }
         return findings;
     }
 
-    private boolean holdsReplicatedBean(Class<?> type) {
+    /** Whether the fields of the class lead to a replicated bean, also through other services. */
+    private boolean reachesReplicatedBean(Class<?> type) {
+        Set<Class<?>> seen = new HashSet<>();
+        Deque<Class<?>> pending = new ArrayDeque<>(List.of(type));
+        while (!pending.isEmpty()) {
+            heldBy(pending.remove()).filter(seen::add).forEach(pending::add);
+        }
+        return beans.stream().anyMatch(seen::contains);
+    }
+
+    private static Stream<Field> fieldsOf(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredFields());
+        } catch (NoClassDefFoundError optionalDependency) {
+            // The search only decides about a warning.
+            return Stream.empty();
+        }
+    }
+
+    /** The application's types in the fields of the class, and the classes of the beans that have those types. */
+    private Stream<Class<?>> heldBy(Class<?> type) {
         return Declarations.levels(type).stream()
-                .flatMap(level -> Stream.of(level.getDeclaredFields()))
+                .flatMap(AdviceCheck::fieldsOf)
                 .flatMap(ApplicationCode::classesIn)
-                .anyMatch(held -> code.contains(held) && beans.stream().anyMatch(held::isAssignableFrom));
+                .filter(code::contains)
+                .flatMap(held -> Stream.concat(
+                        Stream.of(held), application.beanTypes().stream().filter(held::isAssignableFrom)));
     }
 }

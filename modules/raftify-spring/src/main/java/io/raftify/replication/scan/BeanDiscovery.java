@@ -153,6 +153,9 @@ public final class BeanDiscovery {
             report(objects, scanned.keySet(), found.beans(), analysis);
         });
         refusals.throwIfAny();
+        new TransientCheck(analysis.transientReads(), codecs)
+                .adviceFor(found.commands())
+                .forEach(state.shapes().inexact()::add);
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());

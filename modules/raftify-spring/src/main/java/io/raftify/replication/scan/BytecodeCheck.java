@@ -86,6 +86,7 @@ final class BytecodeCheck {
         for (Finding write : analysis.findings()) {
             for (ReplicatedBean bean : beans) {
                 if (write.problem().kind() == Deterministic.Kind.UNREPLICATED
+                        && write.grade() != Finding.Grade.ADVICE
                         && bean.type() == write.place().bean()
                         && !bean.commands().isEmpty()
                         && bean.state().schemas().isEmpty()

@@ -11,6 +11,8 @@ import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.types.Immutability;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.InstantSource;
@@ -30,6 +32,7 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -129,6 +132,11 @@ final class ContextObjects implements Application {
     @Override
     public boolean mayHaveLimit(Class<?> type) {
         return beansOf(type).stream().anyMatch(bean -> bean instanceof Class<?> || NestedAdvice.hasLimit(bean));
+    }
+
+    @Override
+    public boolean isImmutable(ResolvableType type) {
+        return Immutability.isGuaranteedBy(ValueType.of(type));
     }
 
     @Override

@@ -83,7 +83,11 @@ final class FindingsReport {
     }
 
     private boolean isFatal(Finding finding) {
-        return level == DeterminismCheck.STRICT || (level == DeterminismCheck.FAIL && finding.basic());
+        return switch (finding.grade()) {
+            case DIRECT -> level == DeterminismCheck.STRICT || level == DeterminismCheck.FAIL;
+            case INDIRECT -> level == DeterminismCheck.STRICT;
+            case ADVICE -> false;
+        };
     }
 
     synchronized void warn(List<Finding> findings) {
@@ -98,7 +102,7 @@ final class FindingsReport {
     }
 
     private List<Finding> unseen(Stream<Finding> findings) {
-        return findings.sorted(ORDER.thenComparing(finding -> !finding.basic()))
+        return findings.sorted(ORDER.thenComparing(Finding::grade))
                 .filter(finding -> seen.add(List.of(
                         finding.place().line(),
                         finding.place().method(),
@@ -143,10 +147,10 @@ final class FindingsReport {
                 + finding.problem().detail();
     }
 
-    /** Null if there is nothing that only the strict level would reject. */
+    /** Null if all findings are direct. */
     synchronized @Nullable String warning() {
         return warned.stream()
-                .filter(finding -> !finding.basic())
+                .filter(finding -> !finding.isDirect())
                 .findFirst()
                 .map(first -> first.text()
                         + (warned.size() > 1

@@ -3,6 +3,7 @@ package io.raftify.replication.scan;
 import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.ClassFiles;
@@ -24,7 +25,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -51,6 +51,10 @@ public final class HeapReads implements HeldObjects.Guide {
 
     private final IdentityHashMap<Object, String> stateObjects = new IdentityHashMap<>();
 
+    /** The names of the fields that may hold either a view or a copy of heap state. */
+    private final Map<Field, String> possibleViews = new HashMap<>();
+
+    private final SortedSet<String> possiblyFound = new TreeSet<>();
     private final SortedSet<String> found = new TreeSet<>();
 
     private HeapReads(Collection<ReplicatedBean> beans, ClassFiles files) {
@@ -73,6 +77,7 @@ public final class HeapReads implements HeldObjects.Guide {
 
     private SortedSet<String> by(Method method, Predicate<Class<?>> followed) {
         found.clear();
+        possiblyFound.clear();
         if (!stateFields.isEmpty()) {
             HeldObjects objects = new HeldObjects(files, followed, this);
             beans.forEach(bean -> objects.hold(bean.target()));
@@ -108,19 +113,9 @@ public final class HeapReads implements HeldObjects.Guide {
             fields = by(method, application::isNearABean);
             if (fields.isEmpty()) {
                 by(method, application::contains)
-                        .forEach(field -> findings.add(new Finding(
-                                new Finding.Place(
-                                        bean.type(),
-                                        bean.type().getSimpleName(),
-                                        "the snapshot query " + Declarations.describe(method),
-                                        null),
-                                new Finding.Problem(
-                                        Deterministic.Kind.LOCAL_READ,
-                                        "can read " + field,
-                                        field,
-                                        "commands change that field while the query runs.",
-                                        "Keep that state in a StoredMap."),
-                                false)));
+                        .forEach(field -> findings.add(finding(bean, method, field, Finding.Grade.INDIRECT)));
+                possiblyFound.forEach(field -> findings.add(
+                        finding(bean, method, field + ", which may be a view of the state", Finding.Grade.ADVICE)));
             }
         } catch (UnknownReachException | LinkageError unknown) {
             skipped.accept("The snapshot query " + Declarations.describe(method) + " of bean '" + bean.name()
@@ -139,6 +134,22 @@ public final class HeapReads implements HeldObjects.Guide {
         }
     }
 
+    private static Finding finding(ReplicatedBean bean, Method query, String field, Finding.Grade grade) {
+        return new Finding(
+                new Finding.Place(
+                        bean.type(),
+                        bean.type().getSimpleName(),
+                        "the snapshot query " + Declarations.describe(query),
+                        null),
+                new Finding.Problem(
+                        Deterministic.Kind.LOCAL_READ,
+                        "can read " + field,
+                        field,
+                        "commands change that field while the query runs.",
+                        "Keep that state in a StoredMap."),
+                grade);
+    }
+
     /** The timer table has no queries. */
     private static boolean isOfApplication(ReplicatedBean bean) {
         StreamedPart streamed = bean.state().streamed();
@@ -146,25 +157,37 @@ public final class HeapReads implements HeldObjects.Guide {
     }
 
     private void addStateOf(ReplicatedBean bean) {
-        Set<String> mutable =
-                Inspection.of(files, bean.type(), StreamedState.class).stateFields();
+        Inspection inspection = Inspection.of(files, bean.type(), StreamedState.class);
         boolean streamed = bean.state().streamed() != null;
         ReflectionUtils.doWithFields(bean.type(), field -> {
             boolean isState = field.isAnnotationPresent(ReplicatedState.class)
-                    || mutable.contains(field.getName())
+                    || inspection.stateFields().contains(field.getName())
                     || (streamed && !Modifier.isFinal(field.getModifiers()) && isValue(field));
             if (!isState || Modifier.isStatic(field.getModifiers())) {
                 return;
             }
             Object value = valueOf(field, bean.target());
-            if (!isStored(value) && !(value instanceof Advised)) {
-                String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
+            if (!canHoldHeapState(field, value)) {
+                return;
+            }
+            String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
+            if (inspection.possibleViews().contains(field.getName())) {
+                possibleViews.put(field, name);
+            } else {
                 stateFields.put(field, name);
                 if (value != null && !isValue(field) && !HeldObjects.isShared(value)) {
                     stateObjects.put(value, name);
                 }
             }
         });
+    }
+
+    private static boolean canHoldHeapState(Field field, @Nullable Object value) {
+        boolean staysNull = value == null && Modifier.isFinal(field.getModifiers());
+        return !staysNull
+                && !isStored(value)
+                && !(value instanceof Advised)
+                && ApplicationCode.classesIn(field).noneMatch(StoredIndex.class::equals);
     }
 
     private static boolean isValue(Field field) {
@@ -185,6 +208,9 @@ public final class HeapReads implements HeldObjects.Guide {
 
     @Override
     public boolean entersField(Field field) {
+        if (possibleViews.containsKey(field)) {
+            possiblyFound.add(possibleViews.get(field));
+        }
         return !isFound(stateFields.get(field)) && !Modifier.isStatic(field.getModifiers());
     }
 

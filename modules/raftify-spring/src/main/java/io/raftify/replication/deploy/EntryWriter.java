@@ -1,0 +1,32 @@
+package io.raftify.replication.deploy;
+
+import io.raftify.node.Referee;
+import io.raftify.replication.wire.LeaderNote;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tells which release has written an entry. An instance is the referee of a state machine without a {@link Deployment}, as in a replay by
+ * the test kit. Used by the thread that applies.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public final class EntryWriter implements Referee {
+
+    private boolean preview5;
+
+    /** Only a leader of preview 5 sets this field. An entry without a note does not show its release. */
+    static boolean isPreview5(LeaderNote note) {
+        return note.getEarlierBuild() != 0;
+    }
+
+    /** Whether preview 5 has written the entry that is being applied. */
+    public boolean isPreview5() {
+        return preview5;
+    }
+
+    @Override
+    public void applying(Logged entry) {
+        preview5 = isPreview5(LogReader.noteOf(entry));
+    }
+}

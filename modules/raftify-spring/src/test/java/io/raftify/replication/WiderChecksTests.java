@@ -1,0 +1,131 @@
+package io.raftify.replication;
+
+import static io.raftify.replication.ReplicationTestSupport.advice;
+import static io.raftify.replication.ReplicationTestSupport.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** A check that sees more than that of an earlier release does not keep a correct bean from starting. */
+@NullMarked
+@Tag("extended")
+@SuppressWarnings("NullAway.Init")
+class WiderChecksTests {
+
+    private static final String MODEL = """
+            package model;
+            import java.util.*;
+            import java.util.function.IntSupplier;
+            public class Model {
+                public static class Settings { public List<String> names() { return new ArrayList<>(); } }
+                public static class Tags { public Set<Long> ids; }
+                public static class Sums {
+                    public static long of(long id) {
+                        Tags tags = new Tags();
+                        tags.ids = new HashSet<>(List.of(id));
+                        return tags.ids.iterator().next();
+                    }
+                }
+                public static class Doubler {
+                    final IntSupplier counter;
+                    final IntSupplier later;
+                    public Doubler(IntSupplier counter) { this.counter = counter; this.later = counter::getAsInt; }
+                    public int twice() { return counter.getAsInt() + later.getAsInt(); }
+                }
+            }
+            """;
+
+    private static final String SHOP = """
+            record Line(String item) {}
+            record ByItem(String item) {}
+            static boolean indexed;
+            public static class Shop implements java.util.function.IntSupplier {
+                @ReplicatedState final StoredMap<Long, Line> sold = StoredMap.create();
+                @ReplicatedState final List<String> notes = new ArrayList<>();
+                @ReplicatedState model.Model.Settings settings = new model.Model.Settings();
+                @ReplicatedCommand("clear") public void clear() { sold.clear(); notes.clear(); }
+                @ReplicatedQuery public int getAsInt() { return sold.size(); }
+                %s
+            }
+            """;
+
+    private static final String READS_FIELD =
+            "@ReplicatedQuery(snapshot = true) public boolean has() { return field != null; }";
+
+    @TempDir
+    static Path directory;
+
+    private static Path model;
+
+    @BeforeAll
+    static void compileModel() throws IOException {
+        model = CompiledApp.jar(directory, "Model", MODEL);
+    }
+
+    private static ApplicationContextRunner shop(String members) throws IOException {
+        return new CompiledApp(directory, List.of(model), SHOP.formatted(members)).context("Shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "final StoredIndex<ByItem, Long, Line> field = indexed ? sold.index(ByItem.class) : null;",
+                "StoredIndex<ByItem, Long, Line> field = indexed ? sold.index(ByItem.class) : null;",
+                "final Optional<StoredIndex<ByItem, Long, Line>> field = Optional.of(sold.index(ByItem.class));",
+                "final List<String> field = indexed ? Collections.unmodifiableList(notes) : null;"
+            })
+    void aSnapshotQueryMayReadAFieldThatHoldsNoHeapState(String field) throws IOException {
+        assertThat(advice(shop(field + READS_FIELD))).isEmpty();
+    }
+
+    @Test
+    void onlyAKnownViewOfHeapStateFailsASnapshotQuery() throws IOException {
+        assertThat(advice(shop("final List<String> field = settings.names();" + READS_FIELD)))
+                .contains("can read Shop.field");
+        assertThat(failure(shop("final List<String> field = Collections.unmodifiableList(notes);" + READS_FIELD)))
+                .contains("The snapshot query can read Shop.field");
+    }
+
+    @Test
+    void aHashTableThatAnotherClassAssignsIsAdvice() throws IOException {
+        assertThat(advice(shop("@ReplicatedCommand(\"sum\") public long sum() { return model.Model.Sums.of(1); }")))
+                .contains("the order of a hash table");
+    }
+
+    @Test
+    void aHelperOfAnotherPackageMayCallTheBeanInsideACommand() throws IOException {
+        String helper = "final model.Model.Doubler doubler = new model.Model.Doubler(this);";
+        String twice = "public int twice() { return doubler.twice(); }";
+
+        assertThat(failure(shop(helper + "@ReplicatedCommand(\"twice\")" + twice)))
+                .isEmpty();
+        assertThat(failure(shop(helper + twice))).contains("past the proxy");
+    }
+
+    @Test
+    void aFieldOfAnUnwrappedProxyMayBeRead() throws IOException {
+        String members = """
+                String name = "shop";
+                @org.springframework.beans.factory.annotation.Autowired org.springframework.beans.factory.ObjectProvider<Shop> self;
+                @ReplicatedQuery public String name() {
+                    Shop shop = self.getObject();
+                    if (shop instanceof org.springframework.aop.framework.Advised) { %s }
+                    return shop.name;
+                }
+                """;
+        String unwrap = "shop = (Shop) org.springframework.aop.framework.AopProxyUtils.getSingletonTarget(shop);";
+
+        assertThat(failure(shop(members.formatted(unwrap)))).isEmpty();
+        assertThat(failure(shop(members.formatted("")))).contains("reads Shop.name");
+    }
+}

@@ -1,0 +1,61 @@
+package io.raftify.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.ProposalTooLargeException;
+import java.time.DayOfWeek;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+
+/** An argument that has both a tree and a graph counts once toward the size limit. */
+@NullMarked
+@Tag("extended")
+@ReplicatedBeanTest(LargeArgumentsTests.Album.class)
+class LargeArgumentsTests {
+
+    @Test
+    void anArgumentThatFitsOnceArrivesAsASmallOneDoes(@Autowired Album album) {
+        assertThat(album.add("small", photo(6))).isEqualTo("1: 6 [MONDAY, FRIDAY] null");
+        assertThat(album.add("large", photo(600_000))).isEqualTo("2: 600000 [MONDAY, FRIDAY] null");
+        assertThat(album.add("large", photo(600_000))).as("the retry").startsWith("2:");
+    }
+
+    @Test
+    void anArgumentThatDoesNotFitOnceIsRejected(@Autowired Album album) {
+        assertThatThrownBy(() -> album.add("huge", photo(1_100_000))).isInstanceOf(ProposalTooLargeException.class);
+    }
+
+    private static Photo photo(int size) {
+        Photo photo = new Photo();
+        photo.bytes = new byte[size];
+        photo.password = "secret";
+        return photo;
+    }
+
+    static class Photo {
+        Set<DayOfWeek> shownOn = EnumSet.of(DayOfWeek.FRIDAY);
+        byte[] bytes = {};
+        transient @Nullable String password;
+    }
+
+    static class Album {
+
+        @ReplicatedState
+        private int count;
+
+        @ReplicatedCommand("album.add")
+        public String add(@IdempotencyKey String key, Photo photo) {
+            photo.shownOn.add(DayOfWeek.MONDAY);
+            return ++count + ": " + photo.bytes.length + " " + photo.shownOn + " " + photo.password;
+        }
+    }
+}
