@@ -31,6 +31,7 @@ public final class DeployBenchmark {
               --warm-up N   seconds of unmeasured load on each cluster; each canary gets half of that (60)
               --jvm OPTION  for the members, after -Xmx256m; repeatable, and -D sets a property
               --work DIR    parent of the run's directory (benchmarks/target/deploy)
+            With --jvm -Dbenchmarks.snapshot-seconds=7, every snapshot takes that much longer.
             With BENCHMARKS_BASELINE set to a compiled checkout, every row also measures that.
             The rows canary and changed need a baseline of preview 5 or later.
             """;
@@ -162,6 +163,12 @@ public final class DeployBenchmark {
         cluster.start(3);
         cluster.growTo(settings.entries());
         cluster.members().forEach(Rollout::warmUp);
+        cluster.leader().run(host -> {
+            Integer seconds = Integer.getInteger(SlowSnapshots.PROPERTY);
+            if (seconds != null) {
+                host.bean(SlowSnapshots.class).delayBy(seconds);
+            }
+        });
         List<HostProcess> querying = rows.contains("queries") ? List.of(startQueries(cluster)) : List.of();
         saturate(cluster, settings.warmUp());
         querying.forEach(follower -> follower.call(host -> host.stopCallersAfter(Duration.ZERO)));

@@ -7,8 +7,10 @@ import io.raftify.benchmarks.harness.Accounts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.springframework.context.annotation.Import;
 
 /** Commands whose rule differs between {@link Builds}. */
+@Import(SlowSnapshots.class)
 abstract class Payments extends Accounts.Stored {
 
     /** Empty, except beside a {@link Canary}. */
