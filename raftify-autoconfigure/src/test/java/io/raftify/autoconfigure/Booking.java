@@ -107,6 +107,11 @@ class Booking {
             return System.nanoTime();
         }
 
+        @ReplicatedCommand("book.decline")
+        public void decline(@IdempotencyKey String order) {
+            throw new Kiosks.Declined((int) (30 + fee));
+        }
+
         @ReplicatedQuery
         public long total() {
             return total;

@@ -52,6 +52,9 @@ public interface Referee extends Standby, LeaderNotes {
         /** Runs the action between entries, and then applies the entries that had to wait. Does nothing once the member closes. */
         void betweenEntries(Runnable action);
 
+        /** Returns to the first entry that the member has passed over, and applies the log from there. Call between entries. */
+        void applyPassedEntries();
+
         /** Appends an entry that has this note and no command. The future tells only that the attempt has ended. */
         CompletableFuture<?> append(byte[] note);
 
@@ -126,6 +129,11 @@ public interface Referee extends Standby, LeaderNotes {
     /** Whether an outcome may leave the member, if that was the last command when the outcome was computed or looked up. */
     default boolean mayExpose(long command) {
         return true;
+    }
+
+    /** What the caller gets for a result that may leave the member. The result can be a stored one, as for a retry. */
+    default byte[] forCaller(byte[] result) {
+        return result;
     }
 
     /** The leader has sent its {@link #note} with a read index. Called before any read gets that index. */

@@ -298,8 +298,12 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             if (guarded == null) {
                 checkpoints.applied(command.index());
             }
+            CommandOutcome kept = guarded == null ? outcome : guarded.forRetries(outcome);
             RunningCommand.Events fate = RunningCommand.Events.DELIVER;
             if (deployment != null) {
+                if (!kept.equals(outcome)) {
+                    deployment.command().lost(outcome);
+                }
                 int published = deployment.command().hashesEvents() ? events.hash(effects.events()) : 0;
                 // The same code has decided the command under its former id, so this replay is as good as a record.
                 boolean sameCode = isFormerBuild.test(deployment.command().decider());
@@ -307,7 +311,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 fate = deployment.command().eventsOf(outcome, published);
             }
             events.applied(command.index(), effects.events(), fate);
-            return (guarded == null ? outcome : guarded.forRetries(outcome)).toByteArray();
+            return kept.toByteArray();
         } catch (UnsupportedEntryException unsupported) {
             // Unless a replay was rejected, what is here is whole, only behind, and LOCAL queries may go on reading it.
             gate.releaseStaleQueries();

@@ -74,8 +74,12 @@ final class PendingOutcomes {
     /** Runs the code of the proposers, so the caller must hold no lock. */
     void deliver() {
         for (Proposer next = nextDue(); next != null; next = nextDue()) {
-            next.ended.accept(next.outcome != null ? next.outcome : UNCONFIRMED);
+            next.ended.accept(next.outcome != null ? forCaller(next.outcome) : UNCONFIRMED);
         }
+    }
+
+    private Outcome forCaller(Outcome outcome) {
+        return outcome.kind() == Outcome.Kind.RESULT ? Outcome.result(referee.forCaller(outcome.result())) : outcome;
     }
 
     private synchronized @Nullable Proposer nextDue() {

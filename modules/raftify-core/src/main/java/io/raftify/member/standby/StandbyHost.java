@@ -157,6 +157,11 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     }
 
     @Override
+    public void applyPassedEntries() {
+        applier.resume();
+    }
+
+    @Override
     public CompletableFuture<?> append(byte[] note) {
         return commands.appendNote(note);
     }

@@ -85,6 +85,9 @@ public final class Agreement {
         WAIT
     }
 
+    /** What the member knew of its state when it stopped for a copy that it can do without. */
+    private record SetAside(Summary summary, Standing standing, long confirmedThrough) {}
+
     private final String self;
     private final List<Action> actions = new ArrayList<>();
     private long build;
@@ -150,7 +153,7 @@ public final class Agreement {
     /** The last command that was answered with the outcome that it has here, as the replay record shows. */
     private long lastAnswered;
 
-    /** The running hash after the last entry that was applied. */
+    /** The running hash after the last entry that was applied, including the details. */
     private long outcomes;
 
     /** The last command of another build that the replay record does not have. */
@@ -173,6 +176,9 @@ public final class Agreement {
 
     /** Whether the member is returning to a state that it had given up. That state must not pass the gate when it is loaded. */
     private boolean reloading;
+
+    /** Set while the member copies although its state has matched the seal. */
+    private @Nullable SetAside aside;
 
     // What this member has shown.
 
@@ -342,6 +348,8 @@ public final class Agreement {
         } else if (event instanceof Event.CopyFailed) {
             awaitsCopy = false;
             copies.failed(now);
+        } else if (event instanceof Event.Resumed) {
+            resume();
         } else if (event instanceof Event.Silent lost) {
             forget(lost.peer());
         } else if (event instanceof Event.Stalled changed) {
@@ -588,7 +596,7 @@ public final class Agreement {
     private void apply(Event.Applied applied) {
         require(!isStopped() && earlySeal == null && !mustStore, "the shell applies an entry only if next() allows it");
         Entry entry = applied.entry();
-        outcomes = applied.outcomes();
+        outcomes = applied.outcomes() + applied.details();
         if (entry.content() instanceof Command command) {
             unchecked.add(new Note(entry.index(), applied.outcomes()));
             lastAnswered = applied.recorded() ? entry.index() : lastAnswered;
@@ -738,10 +746,15 @@ public final class Agreement {
             contradict(seal.mark());
         } else if (loss == null || loss.build() == build) {
             unchecked.removeIf(note -> note.command() < seal.mark());
-            prepared = true;
-            kept = stored >= 0 ? seal.mark() : kept;
+
             standing = Math.min(lastDoubt, lastCommand) < seal.mark() ? CONFIRMED : UNCONFIRMED;
             confirmedThrough = standing == CONFIRMED ? index : Math.max(confirmedThrough, seal.mark());
+            if (trustedThrough == 0 && beforeLoss(own).prefersCopyOf(seal.digest()) && hasLastingSource()) {
+                setAside();
+                return;
+            }
+            prepared = true;
+            kept = stored >= 0 ? seal.mark() : kept;
             // After a restart, nobody would vouch for the replay that has led to this state.
             if ((endsTrust || takesOver) && standing == CONFIRMED && isSealed()) {
                 mustStore = true;
@@ -890,6 +903,7 @@ public final class Agreement {
 
     private void stop(Standing reason) {
         standing = reason;
+        aside = null;
         prepared = hasCopied;
         confirmedThrough = -1;
         captured = null;
@@ -897,17 +911,52 @@ public final class Agreement {
         unchecked.clear();
     }
 
+    /** Whether a voter takes commands, or could. Any other voter may still lose its confirmation, and a learner cannot seal for a copy. */
+    private boolean hasLastingSource() {
+        return find(confirmedVoters(), voter -> voter.build() == deciding() || voter.waitsFor() == Wait.NOTHING)
+                != null;
+    }
+
+    private List<Report> confirmedVoters() {
+        return sources().stream().filter(peer -> voters.contains(peer.member())).toList();
+    }
+
+    private void setAside() {
+        SetAside usable = new SetAside(summary(), standing, confirmedThrough);
+        stop(COPYING);
+        aside = usable;
+    }
+
+    /** Whether this member copies although its state has matched the last seal that it compared. */
+    public boolean hasSetAside() {
+        return aside != null;
+    }
+
+    /** Whether the shell must send {@link Event.Resumed}, because no voter is left that could send the copy. */
+    public boolean mayResume() {
+        return aside != null && !awaitsCopy && confirmedVoters().isEmpty();
+    }
+
+    private void resume() {
+        require(mayResume(), "the shell resumes only if the rules allow it");
+        SetAside usable = Objects.requireNonNull(aside);
+        returnTo(usable.summary);
+        standing = usable.standing;
+        confirmedThrough = usable.confirmedThrough;
+    }
+
+    private List<Report> sources() {
+        return reports.values().stream()
+                .filter(peer -> peer.standing() == CONFIRMED && isUsableBy(build, peer))
+                .toList();
+    }
+
     private void requestCopy() {
         if (standing != COPYING || awaitsCopy || !copies.mayAsk()) {
             return;
         }
-        List<Report> sources = new ArrayList<>();
-        for (Report peer : reports.values()) {
-            if (peer.standing() == CONFIRMED && isUsableBy(build, peer)) {
-                sources.add(peer);
-            }
-        }
-        if (!sources.isEmpty()) {
+        List<Report> sources = sources();
+        if (!sources.isEmpty() && !mayResume()) {
             awaitsCopy = true;
             actions.add(new Action.RequestCopy(copies.choose(sources, bestSourceFirst()), index));
         }
@@ -987,7 +1036,9 @@ public final class Agreement {
         }
     }
 
-    private void restore(Summary summary) {
+    /** Continues the log from the place that the summary describes. */
+    private void returnTo(Summary summary) {
+        aside = null;
         index = summary.index();
         term = summary.term();
         lastCommand = summary.lastCommand();
@@ -1000,6 +1051,10 @@ public final class Agreement {
         unchecked.clear();
         unchecked.addAll(summary.unchecked());
         loss = summary.loss();
+    }
+
+    private void restore(Summary summary) {
+        returnTo(summary);
 
         // Only confirmed state passes the gate, so whatever can be loaded was confirmed.
         standing = CONFIRMED;

@@ -8,4 +8,12 @@ public interface Digest {
 
     /** Whether both states could be compared and are the same. */
     boolean matches(Digest other);
+
+    /**
+     * Whether a copy of that matching state would answer retries better than this one. For example, another build has put other fields
+     * into an exception.
+     */
+    default boolean prefersCopyOf(Digest sealed) {
+        return false;
+    }
 }

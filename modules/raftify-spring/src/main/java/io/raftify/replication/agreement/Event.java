@@ -19,10 +19,11 @@ public sealed interface Event {
      * The next committed entry was applied. No reader has seen its effect yet.
      *
      * @param outcomes the running hash of all outcomes so far
+     * @param details a hash of what {@code outcomes} leaves out, such as the fields of exceptions
      * @param recorded whether the member's replay record shows that the deciding build had the same outcome for this command
      * @param erratic whether the analysis has found that this command may give every member another state
      */
-    record Applied(Entry entry, long outcomes, boolean recorded, boolean erratic) implements Event {}
+    record Applied(Entry entry, long outcomes, long details, boolean recorded, boolean erratic) implements Event {}
 
     /** The next entry is a command in which this member hung or failed before its restart, when it ran the deciding build. */
     record Unfinished(long command) implements Event {}
@@ -75,6 +76,9 @@ public sealed interface Event {
 
     /** The requested copy has failed or timed out. */
     record CopyFailed() implements Event {}
+
+    /** The member returns to the state that it had set aside, as {@link Agreement#mayResume} allows. It applies the entries after that state. */
+    record Resumed() implements Event {}
 
     /** A peer's report has arrived. */
     record Heard(Report report) implements Event {}

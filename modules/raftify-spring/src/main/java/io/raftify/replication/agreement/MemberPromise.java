@@ -7,7 +7,7 @@ package io.raftify.replication.agreement;
  * @param command the last command of the log
  * @param exposed the last command whose effect may have left the member, in this run or an earlier one
  * @param repeated the last entry up to which the member has the outcomes that callers received; -1 if it contradicts the log
- * @param outcomes the member's running hash after {@code command}
+ * @param outcomes the member's running hash after {@code command}, including the details
  */
 public record MemberPromise(long command, long exposed, long repeated, long outcomes) {
 

@@ -190,6 +190,9 @@ public final class Deployment implements Referee, AutoCloseable {
                 shell.fail(Cause.DIVERGED, diverged);
             }
             watch.look();
+            if (shell.rules().mayResume()) {
+                shell.resume();
+            }
             if (shell.rules().standing() == Standing.CONFIRMED && shell.rules().deciding() == build()) {
                 shell.copier.decides();
             }
@@ -365,6 +368,11 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public boolean mayExpose(long command) {
         return exposure.release(command);
+    }
+
+    @Override
+    public byte[] forCaller(byte[] result) {
+        return shell().retried.forCaller(result);
     }
 
     @Override

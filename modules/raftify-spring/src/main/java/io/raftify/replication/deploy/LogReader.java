@@ -101,7 +101,7 @@ final class LogReader {
         onTrial.keySet().removeAll(tried);
     }
 
-    /** The commands on trial get no verdict. */
+    /** The state was replaced, so no seal will show whether the commands that have run here were deterministic. */
     void replaced() {
         onTrial.clear();
     }
@@ -137,7 +137,11 @@ final class LogReader {
             covered = new Entry.Note(note.getCommand(), note.getOutcomes());
         }
         return new Event.Applied(
-                new Entry(logged.index(), logged.term(), content, covered), hash.total(), recorded, erratic);
+                new Entry(logged.index(), logged.term(), content, covered),
+                hash.total(),
+                hash.totalDetails(),
+                recorded,
+                erratic);
     }
 
     /** An entry that the member reads without applying it. */

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
@@ -34,7 +33,7 @@ final class OwnDigests {
     private final LocalState state;
     private final RunningHash hash;
     private final Supplier<Peers.Company> company;
-    private final BooleanSupplier hasSource;
+    private final RetriedOutcomes retried;
     private final boolean mayStandBy;
 
     /** Limits the seals and copies that this member asks for to a twentieth of the time. Each costs its peers as much. Thread-safe. */
@@ -48,7 +47,7 @@ final class OwnDigests {
     /** Whether the state has commands of another build that no seal has confirmed. */
     private boolean ofOtherCommands;
 
-    /** Whether the last seal of another build has matched only because this member had no peer to copy from. */
+    /** Whether the last seal of another build had other details than this member. */
     private boolean keepsOtherDetails;
 
     private Digest lastMatched = Digest.NONE;
@@ -56,14 +55,13 @@ final class OwnDigests {
     /** The last entry at which the state was the one that counts. */
     private volatile long equalThrough;
 
-    /** @param hasSource tells whether a peer has the state that counts, and needs nothing from this member to keep it */
     OwnDigests(
             LocalState state,
             RunningHash hash,
             Supplier<Peers.Company> company,
-            BooleanSupplier hasSource,
+            RetriedOutcomes retried,
             boolean mayStandBy) {
-        this.hasSource = hasSource;
+        this.retried = retried;
         this.mayStandBy = mayStandBy;
         this.state = state;
         this.hash = hash;
@@ -104,7 +102,7 @@ final class OwnDigests {
         boolean outcomesCount = ofOtherCommands && !company.get().alone();
         Tolerance tolerance = tolerance();
         Set<String> uncompared = state.uncompared();
-        boolean canCopy = company.get().standbys() && hasSource.getAsBoolean();
+        boolean canCopy = company.get().standbys();
         Supplier<List<FieldPart>> fields = budget.measure(() -> state.capture(confirmed));
         return () -> new StateDigest(
                 parts.addAllFields(budget.measure(fields)).build(), outcomesCount, tolerance, uncompared, canCopy);
@@ -134,7 +132,9 @@ final class OwnDigests {
             varying.addAll(own.digest.otherOutcomes(sealed, false));
         }
         // Between builds the details stay different, so that the member still copies once it has a source.
-        keepsOtherDetails = !oneBuild && own.digest.hasOtherDetails(sealed);
+        Set<Integer> otherDetails = oneBuild ? Set.of() : own.digest.otherDetails(sealed);
+        keepsOtherDetails = !otherDetails.isEmpty();
+        retried.sealed(seal.mark(), own.digest.canCopy() ? otherDetails : Set.of());
         if (!keepsOtherDetails) {
             hash.correctDetails(own.digest.parts(), sealed.parts());
         }
@@ -186,7 +186,8 @@ final class OwnDigests {
 
     /** What a snapshot or a copy of the current state carries. The result may compute a digest, on any thread. */
     Supplier<StoredSummary> describe(Summary summary) {
-        StoredSummary.Builder stored = Messages.write(summary).addAllVarying(hash.varying());
+        StoredSummary.Builder stored =
+                Messages.write(summary).addAllVarying(hash.varying()).addAllLostOutcomes(retried.lost());
         DigestParts.Builder written =
                 DigestParts.newBuilder().setBuild(state.build()).addAllCommands(hash.parts());
         if (stored.hasLoss()) {
@@ -214,6 +215,7 @@ final class OwnDigests {
      */
     @Nullable StateDigest restored(StoredSummary stored, boolean copy) {
         hash.restore(stored.getWritten().getCommandsList(), stored.getVaryingList());
+        retried.restore(stored.getLostOutcomesList());
         ofOtherCommands = false;
         boolean ownSnapshot = !copy && stored.getWritten().getBuild() == state.build();
         if (ownSnapshot || stored.getWritten().getFieldsCount() == 0) {

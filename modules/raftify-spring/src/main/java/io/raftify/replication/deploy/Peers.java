@@ -4,8 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.Referee;
 import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Report;
-import io.raftify.replication.agreement.Standing;
-import io.raftify.replication.agreement.Wait;
 import io.raftify.replication.wire.StandingReport;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,16 +104,6 @@ final class Peers {
     StandingReport of(String peer) {
         Heard last = heard.get(peer);
         return last == null ? StandingReport.getDefaultInstance() : last.report;
-    }
-
-    /** Whether a running voter takes commands, or is confirmed and runs that build. Any other voter may still lose its confirmation, and a learner cannot seal the state for a copy. */
-    boolean hasSource(long deciding) {
-        return reports().entrySet().stream()
-                .filter(peer -> member.voters().contains(peer.getKey()) && !isSilent(peer.getKey()))
-                .map(Map.Entry::getValue)
-                .filter(report -> report.getStanding().equals(Standing.CONFIRMED.name()))
-                .anyMatch(report ->
-                        report.getBuild() == deciding || report.getWaitsFor().equals(Wait.NOTHING.name()));
     }
 
     boolean knowsEarlierRelease() {

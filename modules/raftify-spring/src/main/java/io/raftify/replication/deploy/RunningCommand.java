@@ -126,6 +126,14 @@ public final class RunningCommand {
      */
     public void end(CommandOutcome outcome, int events, boolean recorded) {
         shell.reader.ran(outcome, events, recorded || shell.company().alone());
+        if (isOfOtherBuild() && !recorded && (outcome.hasException() || shell.hash.varies(outcome.getCommand()))) {
+            shell.retried.computed(outcome);
+        }
+    }
+
+    /** The replay record shows that the caller got another outcome, so this member keeps an error for retries. Call before {@link #end}. */
+    public void lost(CommandOutcome outcome) {
+        shell.hash.addLoss(outcome);
     }
 
     /** What becomes of the events of the command that has just run. */

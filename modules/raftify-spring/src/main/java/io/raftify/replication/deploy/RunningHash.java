@@ -27,6 +27,7 @@ final class RunningHash {
 
     private final Map<Integer, Sum> sums = new TreeMap<>();
     private long total;
+    private long totalDetails;
 
     /** The commands whose results the log has excluded, because they vary within one build. */
     private Set<Integer> varying = Set.of();
@@ -55,8 +56,24 @@ final class RunningHash {
         }
         long added = ResultHash.mix(ResultHash.mix(index, hash), varies ? 0 : events);
         sum.value += added;
-        sum.details += details == 0 ? 0 : ResultHash.mix(index, details);
+        if (details != 0) {
+            addDetails(command, ResultHash.mix(index, details));
+        }
         total += added;
+    }
+
+    /** The replay record has shown that a caller got another outcome. Members that lack the record learn that from the details. */
+    synchronized void addLoss(CommandOutcome outcome) {
+        addDetails(outcome.getCommand().hashCode(), ResultHash.mix(outcome.getIndex(), 1));
+    }
+
+    private void addDetails(int command, long amount) {
+        sumOf(command).details += amount;
+        totalDetails += amount;
+    }
+
+    synchronized long totalDetails() {
+        return totalDetails;
     }
 
     synchronized long total() {
@@ -83,8 +100,8 @@ final class RunningHash {
 
     /** The same for the details. Call this first. */
     synchronized void correctDetails(DigestParts own, DigestParts sealed) {
-        own.getCommandsList().forEach(part -> sumOf(part.getCommand()).details -= part.getDetails());
-        sealed.getCommandsList().forEach(part -> sumOf(part.getCommand()).details += part.getDetails());
+        own.getCommandsList().forEach(part -> addDetails(part.getCommand(), -part.getDetails()));
+        sealed.getCommandsList().forEach(part -> addDetails(part.getCommand(), part.getDetails()));
     }
 
     private Sum sumOf(int command) {
@@ -99,10 +116,11 @@ final class RunningHash {
     synchronized void restore(List<CommandPart> parts, Collection<Integer> excluded) {
         sums.clear();
         total = 0;
+        totalDetails = 0;
         for (CommandPart part : parts) {
             shift(part.getCommand(), part.getSum());
             sumOf(part.getCommand()).form = part.getForm();
-            sumOf(part.getCommand()).details = part.getDetails();
+            addDetails(part.getCommand(), part.getDetails());
         }
         exclude(excluded);
     }

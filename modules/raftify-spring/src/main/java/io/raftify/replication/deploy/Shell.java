@@ -51,6 +51,7 @@ final class Shell {
     final Referee.Member member;
     final Peers peers;
     final RunningHash hash = new RunningHash();
+    final RetriedOutcomes retried = new RetriedOutcomes();
     final LeaderAnswers answers = new LeaderAnswers(this);
     final LogReader reader;
     final OwnDigests digests;
@@ -121,8 +122,7 @@ final class Shell {
         this.peers = new Peers(member, mayStandBy);
         this.company = peers.company(state.build());
         this.reader = new LogReader(member, rules, hash);
-        this.digests =
-                new OwnDigests(state, hash, this::company, () -> peers.hasSource(ask(Agreement::deciding)), mayStandBy);
+        this.digests = new OwnDigests(state, hash, this::company, retried, mayStandBy);
         this.copier = new StateCopier(this, exposure);
         step(new Event.Loaded(Summary.INITIAL, StateDigest.UNCHANGED, StateDigest.UNCHANGED, false));
         step(new Event.Promised(state.exposureLimit().open(member.storedIndex() == 0, company.alone())));
@@ -240,7 +240,7 @@ final class Shell {
         synchronized (rules) {
             actions = rules.step(event);
         }
-        boolean sealed = rules.lastSeal().mark() != sealedMark;
+        boolean sealed = rules.lastSeal().mark() != sealedMark && !(event instanceof Event.Resumed);
         sealedMark = rules.lastSeal().mark();
         if (!wasStopped && isStopped()) {
             stopped(event, sealed);
@@ -283,6 +283,13 @@ final class Shell {
     private void stopped(Event event, boolean sealed) {
         stoppedAt = rules.summary();
         if (event instanceof Event.Failed || event instanceof Event.Loaded) {
+            return;
+        }
+        if (rules.hasSetAside()) {
+            digests.sealed(rules.lastSeal());
+            copier.stopped(
+                    Cause.OTHER_BUILD,
+                    "it has computed other details of an outcome than the build that has answered the call");
             return;
         }
         snapshotInDoubt |= !digests.hasOtherCommands();
@@ -348,6 +355,17 @@ final class Shell {
         } else if (!restored.copy) {
             copier.stopped(Cause.OTHER_BUILD, "another build has converted the state in its snapshot");
         }
+    }
+
+    /** See {@link Agreement#mayResume}. */
+    void resume() {
+        log.warn(
+                "This member continues with its own state, because no voter can send a copy any more. Its build has computed other"
+                        + " details for some outcomes, so a retry of those calls gets an OutcomeUnknownException.");
+        markedBy = stoppedAt.lastSeal().build();
+        copier.loaded(false);
+        step(new Event.Resumed());
+        member.applyPassedEntries();
     }
 
     /** This build cannot read the snapshot that ends at that entry. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param ofOtherCommands whether the state has unconfirmed commands of another build. The outcomes have to match too if it has, or
  *     if the builds differ. Otherwise a result can vary while the state does not
  * @param uncompared the fields that a tolerance skips although their layouts are equal
- * @param canCopy whether the member has a peer from which it could copy. Only then must the {@linkplain RunningHash details} of the
- *     outcomes match too. They can hold a clock reading, so all members could otherwise stop after a crash and a harmless edit
+ * @param canCopy whether all members stand by. Only then do the {@linkplain RunningHash details} of the outcomes matter
  */
 record StateDigest(
         DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared, boolean canCopy)
@@ -68,13 +68,21 @@ record StateDigest(
         if (!differences(other, skipped).isEmpty()) {
             return false;
         }
-        if ((canCopy || other.canCopy) && !isOfOneBuildWith(other) && hasOtherDetails(other)) {
-            return false;
-        }
+
         boolean lenient = toleranceWith(other) == Tolerance.ALL_UNKNOWN;
         // A lenient comparison relies on the outcomes only where it could not see the state.
         boolean outcomesCount = !isOfOneBuildWith(other) && !(lenient && skipped.isEmpty());
         return !outcomesCount || otherOutcomes(other, lenient).isEmpty();
+    }
+
+    /** The details can hold a clock reading, so a difference in them must never stop all members. */
+    @Override
+    public boolean prefersCopyOf(Digest digest) {
+        return canCopy
+                && digest instanceof StateDigest sealed
+                && !isOfOneBuildWith(sealed)
+                && !isUnconvertedStateOf(sealed)
+                && !otherDetails(sealed).isEmpty();
     }
 
     private boolean isUnconvertedStateOf(StateDigest sealed) {
@@ -175,15 +183,17 @@ record StateDigest(
                 : Collections.max(List.of(tolerance, other.tolerance));
     }
 
-    /** Whether both digests have the details of some command, and these differ. */
-    boolean hasOtherDetails(StateDigest other) {
+    /** The commands for which both digests have details, and other ones. */
+    Set<Integer> otherDetails(StateDigest other) {
         Map<Integer, Long> theirs = new HashMap<>();
         other.parts.getCommandsList().stream()
                 .filter(CommandPart::hasDetails)
                 .forEach(command -> theirs.put(command.getCommand(), command.getDetails()));
         return parts.getCommandsList().stream()
                 .filter(CommandPart::hasDetails)
-                .anyMatch(mine -> theirs.getOrDefault(mine.getCommand(), mine.getDetails()) != mine.getDetails());
+                .filter(mine -> theirs.getOrDefault(mine.getCommand(), mine.getDetails()) != mine.getDetails())
+                .map(CommandPart::getCommand)
+                .collect(Collectors.toSet());
     }
 
     /** The commands whose outcomes differ. */

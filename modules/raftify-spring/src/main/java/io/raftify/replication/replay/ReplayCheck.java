@@ -1,7 +1,7 @@
 package io.raftify.replication.replay;
 
-import com.google.protobuf.ByteString;
 import io.raftify.node.CommittedCommand;
+import io.raftify.replication.deploy.RetriedOutcomes;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
@@ -34,9 +34,6 @@ public final class ReplayCheck {
     public static final String SKIPPED = "(skipped)";
 
     private static final Logger log = LoggerFactory.getLogger(ReplayCheck.class);
-
-    private static final String UNAVAILABLE =
-            "it is no longer available, because a member has replayed the call with edited code, which computes another outcome; do not repeat the call with a new key, but read its effect with a query";
 
     /** The last digest decides; earlier ones only narrow down the command. */
     private static final int MAX_DIGESTS = 1_024;
@@ -203,14 +200,7 @@ public final class ReplayCheck {
                     outcome.getCommand(),
                     command.index());
         }
-        return CommandOutcome.newBuilder()
-                .setIndex(outcome.getIndex())
-                .setCommand(outcome.getCommand())
-                .setVersion(outcome.getVersion())
-                .setCodec(outcome.getCodec())
-                .setValue(ByteString.EMPTY)
-                .setResultProblem(UNAVAILABLE)
-                .build();
+        return RetriedOutcomes.unavailable(outcome);
     }
 
     /** Whether a digest has just shown that the whole state is the recorded one. */

@@ -75,15 +75,18 @@ class StateDigestTests {
     void detailsCountBetweenBuildsOnlyForAMemberThatCanCopy() {
         StateDigest answered = withDetails(X, 30, false);
 
-        assertThat(withDetails(Y, 38, true).matches(answered)).isFalse();
-        assertThat(withDetails(Y, 30, true).matches(answered)).isTrue();
-        assertThat(withDetails(Y, 38, false).matches(answered)).isTrue();
-        assertThat(withDetails(X, 38, true).matches(answered)).isTrue();
+        assertThat(withDetails(Y, 38, true).matches(answered)).isTrue();
+        assertThat(withDetails(Y, 38, true).prefersCopyOf(answered)).isTrue();
+        assertThat(withDetails(Y, 30, true).prefersCopyOf(answered)).isFalse();
+        assertThat(withDetails(Y, 38, false).prefersCopyOf(answered)).isFalse();
+        assertThat(withDetails(X, 38, true).prefersCopyOf(answered)).isFalse();
     }
 
     @Test
     void sealWithoutDetailsMatchesAny() {
         assertThat(withDetails(Y, 38, true).matches(withOutcome(digest(X), 88))).isTrue();
+        assertThat(withDetails(Y, 38, true).prefersCopyOf(withOutcome(digest(X), 88)))
+                .isFalse();
     }
 
     private static StateDigest withDetails(long build, long details, boolean canCopy) {

@@ -657,7 +657,7 @@ class AgreementScriptTests {
         rules.step(new Event.Voters(List.of("n1")));
         rules.step(new Event.Elected(1));
 
-        assertThat(rules.step(new Event.Applied(new Entry(1, 1, new Entry.Blank(), null), 0, false, false)))
+        assertThat(rules.step(new Event.Applied(new Entry(1, 1, new Entry.Blank(), null), 0, 0, false, false)))
                 .contains(new Action.Append(new Entry.Mark(false)));
         assertThat(rules.mayTakeCommands()).isFalse();
         assertThat(rules.mayTransferTo("n1")).isFalse();
@@ -667,10 +667,10 @@ class AgreementScriptTests {
     void sealEndsADoubtThatBeganAtItsMark() {
         Agreement rules = started();
         Digest digest = State.INITIAL.digest();
-        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Mark(false), null), 0, 0, false, false));
         rules.step(new Event.Doubted());
         rules.step(new Event.Captured(1, digest));
-        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Seal(1, digest, X.id()), null), 0, false, false));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Seal(1, digest, X.id()), null), 0, 0, false, false));
 
         assertThat(rules.standing()).isEqualTo(Standing.CONFIRMED);
     }
@@ -680,7 +680,7 @@ class AgreementScriptTests {
         Agreement rules = started();
         Digest digest = State.INITIAL.digest();
         rules.step(applied(1, Y.id(), null));
-        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, 0, false, false));
         rules.step(new Event.Captured(2, digest));
         rules.step(applied(3, Y.id(), null));
         assertThat(rules.next()).isEqualTo(Agreement.Next.APPLY);
@@ -697,7 +697,7 @@ class AgreementScriptTests {
     void leaderThatNeedsASnapshotDoesNotWaitForItsOwnSealForever() {
         Agreement rules = started();
         rules.step(applied(1, Y.id(), null));
-        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, false, false));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Mark(false), null), 0, 0, false, false));
         rules.step(new Event.SnapshotDue());
         rules.step(new Event.Elected(2));
         timeOut(rules);
@@ -713,7 +713,8 @@ class AgreementScriptTests {
         Agreement leader = cluster.member(0).rules();
         Agreement peer = started();
         peer.step(new Event.Doubted());
-        peer.step(new Event.Applied(new Entry(leader.report().index(), 1, new Entry.Blank(), null), 0, false, false));
+        peer.step(
+                new Event.Applied(new Entry(leader.report().index(), 1, new Entry.Blank(), null), 0, 0, false, false));
 
         assertThat(leader.step(new Event.Heard(peer.report()))).contains(new Action.Append(new Entry.Mark(false)));
     }
@@ -734,7 +735,7 @@ class AgreementScriptTests {
     void onlyVoterDoesNotOverruleANoteOfACommandThatItsReplayRecordLacks() {
         Agreement rules = started();
         rules.step(new Event.Voters(List.of("n1")));
-        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Command(Y.id()), null), 1, false, false));
+        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Command(Y.id()), null), 1, 0, false, false));
         rules.step(applied(2, Y.id(), new Entry.Note(1, 99)));
 
         assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
@@ -768,7 +769,7 @@ class AgreementScriptTests {
         Agreement rules = mended("n0", true);
         assertThat(rules.report().claim()).isEqualTo(Report.Claim.UNFINISHED);
 
-        rules.step(new Event.Applied(new Entry(4, 2, new Entry.Blank(), new Entry.Note(2, 2)), 2, false, false));
+        rules.step(new Event.Applied(new Entry(4, 2, new Entry.Blank(), new Entry.Note(2, 2)), 2, 0, false, false));
         assertThat(rules.report().claim()).isEqualTo(Report.Claim.NONE);
     }
 
@@ -779,9 +780,9 @@ class AgreementScriptTests {
         leader.step(new Event.Voters(List.of("n0")));
         leader.step(new Event.Elected(2));
         leader.step(new Event.Trusted(3));
-        leader.step(new Event.Applied(new Entry(4, 2, new Entry.Mark(false), null), 2, false, false));
+        leader.step(new Event.Applied(new Entry(4, 2, new Entry.Mark(false), null), 2, 0, false, false));
         leader.step(new Event.Captured(4, digest));
-        leader.step(new Event.Applied(new Entry(5, 2, new Entry.Seal(4, digest, Y.id()), null), 2, false, false));
+        leader.step(new Event.Applied(new Entry(5, 2, new Entry.Seal(4, digest, Y.id()), null), 2, 0, false, false));
         assertThat(leader.waitsFor()).isEqualTo(Wait.SNAPSHOT);
 
         leader.step(new Event.StoreFailed());
@@ -895,8 +896,8 @@ class AgreementScriptTests {
         if (hungInSecondCommand) {
             rules.step(new Event.Unfinished(2));
         }
-        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Command(X.id()), null), 2, false, false));
-        rules.step(new Event.Applied(new Entry(3, 2, new Entry.Blank(), null), 2, false, false));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Command(X.id()), null), 2, 0, false, false));
+        rules.step(new Event.Applied(new Entry(3, 2, new Entry.Blank(), null), 2, 0, false, false));
         return rules;
     }
 
@@ -908,6 +909,6 @@ class AgreementScriptTests {
     }
 
     private static Event applied(long index, long build, Entry.@Nullable Note note) {
-        return new Event.Applied(new Entry(index, 1, new Entry.Command(build), note), index, true, false);
+        return new Event.Applied(new Entry(index, 1, new Entry.Command(build), note), index, 0, true, false);
     }
 }

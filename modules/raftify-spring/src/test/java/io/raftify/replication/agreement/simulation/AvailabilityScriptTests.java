@@ -58,6 +58,16 @@ class AvailabilityScriptTests {
         assertThat(cluster.waitsFor(0)).isEqualTo(Wait.DECIDING_BUILD);
     }
 
+    @Test
+    void learnerThatHasAnsweredDoesNotVouchForOtherDetails() {
+        Script cluster = new Script(1, 1, X, NEW_LOG_MESSAGE);
+        cluster.member(0).changeDetails(38);
+        int pay = answerOnlyOnTheLearner(cluster, NEW_LOG_MESSAGE);
+
+        assertThat(cluster.resolve(0, pay)).isNull();
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.DECIDING_BUILD);
+    }
+
     /** The only voter commits a payment, and returns with that build before it has run the payment. */
     private static int answerOnlyOnTheLearner(Script cluster, Build build) {
         int pay = cluster.commit(Call.RESULT);

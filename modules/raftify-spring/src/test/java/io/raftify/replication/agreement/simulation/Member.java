@@ -79,6 +79,7 @@ final class Member {
     private long variation;
 
     private long variationAtMark;
+    private long details;
     int committed;
     private int delivered;
     private int foreseen;
@@ -273,6 +274,10 @@ final class Member {
         return any.digest(variation, sickness == Sickness.WRONG_DIGEST ? 1 : 0);
     }
 
+    void changeDetails(long value) {
+        details = value;
+    }
+
     void changeInput(int value) {
         input = value;
     }
@@ -359,7 +364,10 @@ final class Member {
             cluster.raft()
                     .append(this, append.content(), null, cluster.raft().last().voters());
         } else if (action instanceof Action.Capture capture) {
-            hashing = new Event.Captured(capture.mark(), digestOf(state));
+            boolean otherDetails = cluster.setup().hasVaryingDetails()
+                    && state.foreign() > rules().lastSeal().mark();
+            State.Hash digest = digestOf(state);
+            hashing = new Event.Captured(capture.mark(), otherDetails ? digest.withOtherDetails() : digest);
             variationAtMark = variation;
         } else if (action instanceof Action.ServeReaders) {
             readerAnnounced = false;
@@ -450,7 +458,7 @@ final class Member {
     private boolean run(Logged logged) {
         Call call = logged.call();
         if (call == null) {
-            step(new Event.Applied(logged.entry(), state.outcomes() + variation, false, false));
+            step(new Event.Applied(logged.entry(), state.outcomes() + variation, details, false, false));
             return true;
         }
         int index = logged.index();
@@ -479,7 +487,7 @@ final class Member {
         unanswered.add(new Answer(state, logged.entry().term() == ledTerm));
         // The analysis misses one kind of hidden input, and suspects one harmless command.
         boolean erratic = cluster.setup().hints() && (call == Call.INPUT_VOID || call == Call.READ);
-        step(new Event.Applied(logged.entry(), state.outcomes() + variation, recorded, erratic));
+        step(new Event.Applied(logged.entry(), state.outcomes() + variation, details, recorded, erratic));
         return true;
     }
 
@@ -632,6 +640,10 @@ final class Member {
 
     /** Takes the next step of a copy: the request reaches the source, or the copy has arrived in full. */
     boolean advanceCopy() {
+        if (rules().mayResume()) {
+            resumeWithoutCopy();
+            return true;
+        }
         Action.RequestCopy request = copyRequest;
         if (request == null) {
             return false;
@@ -659,6 +671,17 @@ final class Member {
             return false;
         }
         return true;
+    }
+
+    private void resumeWithoutCopy() {
+        cluster.count(Reached.RESUMED_WITHOUT_COPY);
+        Summary summary = Objects.requireNonNull(stoppedAt);
+        delivered = (int) summary.index();
+        foreseen = 0;
+        cluster.checker().loads(this, summary);
+        step(new Event.Resumed());
+        learnMembers(delivered);
+        serveQuery();
     }
 
     void failCopy() {

@@ -22,6 +22,7 @@ enum Reached {
     COPY,
     COPY_FAILED,
     COPY_REJECTED,
+    RESUMED_WITHOUT_COPY,
     FORWARDING,
     RESULT_VARIED,
     DISPUTE,

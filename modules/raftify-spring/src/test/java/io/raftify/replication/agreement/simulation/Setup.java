@@ -28,6 +28,11 @@ record Setup(
         STAY_SICK
     }
 
+    /** Whether the outcomes have details that differ on every member, such as the timestamp of an exception. */
+    boolean hasVaryingDetails() {
+        return hints && (ending == Ending.LOSE_LAST_MEMBER || ending == Ending.RESTART_ALL);
+    }
+
     int members() {
         return voters + learners;
     }

@@ -54,7 +54,10 @@ record State(
         /** What results that vary have added to the running hash. */
         final long variation;
 
-        Hash(long value, long variation) {
+        private final boolean otherDetails;
+
+        Hash(long value, long variation, boolean otherDetails) {
+            this.otherDetails = otherDetails;
             this.value = value;
             this.variation = variation;
         }
@@ -62,6 +65,17 @@ record State(
         @Override
         public boolean matches(Digest other) {
             return equals(other);
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // A leader has the details of its own seal.
+        public boolean prefersCopyOf(Digest sealed) {
+            return otherDetails && sealed != this;
+        }
+
+        /** The same digest on a member whose outcomes have other details than those of any peer. */
+        Hash withOtherDetails() {
+            return new Hash(value, variation, true);
         }
 
         @Override
@@ -148,7 +162,7 @@ record State(
 
     /** @param error 0 unless the digest is computed wrongly */
     Hash digest(long variation, long error) {
-        return new Hash(mix(mix(mix(value, first.value), second.value), outcomes) + error, variation);
+        return new Hash(mix(mix(mix(value, first.value), second.value), outcomes) + error, variation, false);
     }
 
     static long mix(long hash, long input) {
