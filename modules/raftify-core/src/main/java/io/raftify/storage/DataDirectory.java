@@ -1,6 +1,7 @@
 package io.raftify.storage;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileSync;
 import io.raftify.node.NodeStartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -218,9 +219,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Makes what was created in a directory durable. Windows cannot open directories, and journals them itself. */
     public static void sync(Path directory) throws IOException {
-        if (!DurableFiles.isWindows()) {
-            DurableFiles.sync(directory);
-        }
+        FileSync.directory(directory);
     }
 
     DirectoryLock processLock() {

@@ -1,6 +1,7 @@
 package io.raftify.storage;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileSync;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
@@ -108,7 +109,7 @@ final class DirectoryLock {
 
     /** Locks again. POSIX silently drops the lock when any code in this process opens and closes the file. */
     synchronized void renew() throws IOException {
-        if (isOpen() && !DurableFiles.isWindows()) {
+        if (isOpen() && !FileSync.isWindows()) {
             guard = relock(guard, GUARD_BYTE);
             lock = relock(lock, OWNER_BYTE);
             if (lock == null) {
@@ -125,7 +126,7 @@ final class DirectoryLock {
     synchronized void release() {
         try (file) {
             if (previous != null && created) {
-                if (DurableFiles.isWindows()) {
+                if (FileSync.isWindows()) {
                     file.close(); // Windows deletes no open file, so it cannot delete another process's lock either.
                 }
                 Files.deleteIfExists(path);

@@ -1,9 +1,9 @@
 package io.raftify.storage;
 
+import io.raftify.internal.FileSync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -52,11 +52,7 @@ public final class DurableFiles {
 
     /** Makes a file's content durable. An interrupt does not make it fail. */
     public static void sync(Path file) throws IOException {
-        // Windows flushes only through a writable handle. Elsewhere the file may be read-only.
-        try (AsynchronousFileChannel channel =
-                AsynchronousFileChannel.open(file, isWindows() ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileSync.file(file);
     }
 
     /**
@@ -74,9 +70,5 @@ public final class DurableFiles {
             }
             channel.force(true);
         }
-    }
-
-    static boolean isWindows() {
-        return System.getProperty("os.name", "").startsWith("Windows");
     }
 }

@@ -26,6 +26,9 @@ public interface ExposureLimit {
      */
     boolean admit(long command, Duration timeout);
 
+    /** The same, but the timeout also covers the write itself, which takes a change of threads. */
+    boolean admitWithin(long command, Duration timeout);
+
     /** The state was replaced by one that ends with that command. */
     void replaced(long command);
 

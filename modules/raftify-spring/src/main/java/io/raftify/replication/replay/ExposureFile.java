@@ -1,6 +1,7 @@
 package io.raftify.replication.replay;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileSync;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -10,9 +11,9 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -95,12 +96,16 @@ final class ExposureFile {
         }
     }
 
+    /** With {@code sync}, both the content and the file itself survive a power failure. */
     void write(Content content, boolean sync) throws IOException {
         RandomAccessFile open = opened();
         open.seek(0);
         open.write(content.toBytes());
         if (sync) {
             open.getFD().sync();
+            FileSync.directory(directory);
+            // The directory may be as new as the file.
+            FileSync.directory(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
         }
     }
 
@@ -112,16 +117,6 @@ final class ExposureFile {
             file = new RandomAccessFile(path.toFile(), "rw");
         }
         return file;
-    }
-
-    /** Makes the file itself survive a power failure. */
-    void syncDirectory() {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
-        } catch (IOException unsupported) {
-            // Windows cannot open a directory, and journals it itself.
-            log.debug("{} is not synced", directory, unsupported);
-        }
     }
 
     /** Makes the file prove nothing. Returns whether that has worked. */

@@ -1,5 +1,6 @@
 package io.raftify.replication.replay;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.replication.deploy.ExposureLimit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
@@ -49,6 +55,9 @@ final class ExposureProof implements ExposureLimit {
 
     /** A disk that hangs blocks only the caller that holds this lock. The others give up at their deadlines. */
     private final Lock writing = new ReentrantLock();
+
+    /** Writes for the callers that have a deadline. Its queue has one task for each caller that still waits. */
+    private final ExecutorService writer = DaemonThreads.executor("raftify-exposure", 1);
 
     /** The commands up to this one may leave the member without a further write. */
     private final AtomicLong covered = new AtomicLong();
@@ -156,6 +165,26 @@ final class ExposureProof implements ExposureLimit {
         }
     }
 
+    @Override
+    public boolean admitWithin(long command, Duration timeout) {
+        if (command <= covered.get()) {
+            return true;
+        }
+        Future<Boolean> admitted = writer.submit(() -> admit(command, timeout));
+        try {
+            return !writer.isShutdown() && admitted.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | CancellationException lateOrClosed) {
+            return false;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException failure) {
+            throw new IllegalStateException("Entry " + command + " could not be added to the replay record", failure);
+        } finally {
+            admitted.cancel(false);
+        }
+    }
+
     private boolean awaitTurn(Duration timeout) {
         try {
             // The first attempt ignores an interrupt that was pending before the call.
@@ -238,15 +267,12 @@ final class ExposureProof implements ExposureLimit {
         // The end of a promise may be lost, because the member then only waits for its leader again.
         boolean durable = command != 0;
         needsFile |= durable;
-        boolean written = !closed && write(durable);
-        if (written && durable) {
-            file.syncDirectory();
-        }
-        return written;
+        return !closed && write(durable);
     }
 
     /** The member has stopped, and lets nothing more out. The proof then survives a power failure. */
     synchronized void close() {
+        writer.shutdown();
         if (file != null && opened && !closed) {
             closed = true;
             limit = Math.max(limit, covered.get());

@@ -20,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
@@ -147,6 +150,37 @@ class ExposureProofTests {
         written.complete(5L);
         assertThat(first.get(1, TimeUnit.MINUTES)).isTrue();
         assertThat(proof.admit(5, Duration.ZERO)).isTrue();
+    }
+
+    @Test
+    @Timeout(30)
+    void queryGivesUpAtItsDeadlineAlthoughItsOwnWriteHangs() {
+        CompletableFuture<Long> written = new CompletableFuture<Long>().orTimeout(1, TimeUnit.MINUTES);
+        ExposureProof proof = new ExposureProof(directory, BOOT, written::join);
+        proof.open(false, false);
+        proof.settled(6);
+
+        assertThat(proof.admitWithin(5, Duration.ofMillis(50))).isFalse();
+        assertThat(proof.admitWithin(5, Duration.ofMillis(1))).isFalse();
+
+        written.complete(5L);
+        assertThat(proof.admitWithin(5, Duration.ofMinutes(1))).isTrue();
+        proof.close();
+        assertThat(proof.admitWithin(6, Duration.ofMinutes(1))).isFalse();
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void promiseFailsIfItsDirectoryCannotBeSynced() throws IOException {
+        Path replay = directory.resolve("replay");
+        ExposureProof proof = new ExposureProof(replay, BOOT, () -> 0);
+        proof.open(false, false);
+        assertThat(proof.promise(5)).isTrue();
+
+        // The open file can still be written.
+        Files.move(replay, directory.resolve("moved"));
+
+        assertThat(proof.promise(6)).isFalse();
     }
 
     @Test
