@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.raftify.actuate.Readiness;
+import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -21,6 +22,7 @@ import io.raftify.test.RaftClusterTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,13 +39,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.test.context.support.TestPropertySourceUtils;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** Applications of which one is stuck in a query or in its log output, until the test ends that. */
 @Tag("slow")
 @RaftClusterTest(
-        classes = {TestApplication.class, StalledMemberTests.Counter.class, StalledMemberTests.Job.class},
-        properties = "raftify.proposal.timeout=60s",
+        classes = {
+            TestApplication.class,
+            StalledMemberTests.Counter.class,
+            StalledMemberTests.Job.class,
+            StalledMemberTests.SelfRepair.class
+        },
+        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"},
         timeout = "60s")
 class StalledMemberTests {
 
@@ -76,8 +89,20 @@ class StalledMemberTests {
             return token;
         }
 
+        /** The analysis does not follow reflection, so this command has no finding. */
+        @ReplicatedCommand("drawUnnoticed")
+        public String drawUnnoticed() throws ReflectiveOperationException {
+            token = UUID.class.getMethod("randomUUID").invoke(null).toString();
+            return token;
+        }
+
         @ReplicatedQuery
         public String token() {
+            return token;
+        }
+
+        @ReplicatedQuery(ReadConsistency.LOCAL)
+        public String localToken() {
             return token;
         }
 
@@ -105,6 +130,16 @@ class StalledMemberTests {
         }
     }
 
+    /** Restores the default that the kit turns off, so that a member with another random value copies the leader's. */
+    static class SelfRepair implements BeanFactoryPostProcessor {
+
+        @Override
+        public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+            TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
+                    beans.getBean(ConfigurableEnvironment.class), "raftify.repair.from-leader=true");
+        }
+    }
+
     /** Blocks every line of one member's threads and every report of a slow call, like a standard output that nobody reads. */
     private static final class BlockedOutput extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
@@ -123,6 +158,7 @@ class StalledMemberTests {
     private final RaftCluster cluster;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    private final CompletableFuture<Void> mayAppend = new CompletableFuture<>();
     private final BlockedOutput output = new BlockedOutput();
 
     StalledMemberTests(RaftCluster cluster) {
@@ -145,6 +181,7 @@ class StalledMemberTests {
     @AfterEach
     void endTheFault() {
         released.complete(null);
+        mayAppend.complete(null);
         root.detachAppender(output);
         threads.shutdownNow();
     }
@@ -191,7 +228,7 @@ class StalledMemberTests {
     }
 
     @Test
-    void leaderWaitsIfNoOtherVoterRunsItsBuild() throws Exception {
+    void leaderWaitsIfNoOtherBuildHasAMajority() throws Exception {
         RaftClusterNode sick = cluster.leader();
         List<RaftClusterNode> followers = others(sick);
         cluster.deploy(revision(2), followers.get(0));
@@ -203,21 +240,136 @@ class StalledMemberTests {
     }
 
     @Test
-    void leaderWaitsIfTheOthersCannotVouchForARandomValue() throws Exception {
+    void newBuildTakesOverTheHeldCommandsOfTheLastOldMember() throws Exception {
         RaftClusterNode sick = cluster.leader();
+        List<RaftClusterNode> followers = others(sick);
+        cluster.deploy(revision(2), followers.get(0));
+        cluster.deploy(revision(3), followers.get(1));
+        assertThat(counter(sick).increment()).isEqualTo(2);
+        Future<Integer> report = startReport(sick);
+        Future<Integer> held = threads.submit(counter(followers.get(0))::increment);
 
-        String token = resultAfterWaiting(sick, counter(cluster.follower())::draw);
+        Future<?> deployed = threads.submit(() -> cluster.deploy(revision(2), followers.get(1)));
 
+        assertThat(held.get(1, TimeUnit.MINUTES)).isEqualTo(3);
+        assertThat(counter(followers.get(0)).count()).isEqualTo(3);
+        released.complete(null);
+        assertThat(report.get(1, TimeUnit.MINUTES)).isEqualTo(2);
+        deployed.get(1, TimeUnit.MINUTES);
+        sick.awaitReady();
+        assertThat(counter(sick).count()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void othersAgreeOnARandomValueThatTheStalledMemberHasNotReached(boolean onLeader) throws Exception {
+        RaftClusterNode sick = onLeader ? cluster.leader() : cluster.follower();
+        var unused = startReport(sick);
+
+        String token = counter(others(sick).get(0)).draw();
+
+        await().atMost(MINUTE).until(() -> !Readiness.of(sick.status()).ready());
+        others(sick).forEach(healthy -> assertThat(counter(healthy).token()).isEqualTo(token));
+        released.complete(null);
         assertThat(counter(sick).token()).isEqualTo(token);
+    }
+
+    @Test
+    void queryThatWaitsOnTheFormerLeaderDoesNotSeeItsOwnRandomValue() throws Exception {
+        RaftClusterNode sick = cluster.leader();
+        Future<String> drawn = startBehindReport(sick, counter(cluster.follower())::draw);
+        Future<String> linearizable = threads.submit(counter(sick)::token);
+        Future<String> local = threads.submit(counter(sick)::localToken);
+
+        String token = drawn.get(1, TimeUnit.MINUTES);
+        released.complete(null);
+
+        assertThat(linearizable.get(1, TimeUnit.MINUTES)).isEqualTo(token);
+        assertThat(local.get(1, TimeUnit.MINUTES)).isIn("", token);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaderWaitsIfItHasAnsweredWithAValueThatTheOthersLack(boolean withFinding) throws Exception {
+        RaftClusterNode sick = cluster.leader();
+        Counter counter = counter(sick);
+        String token = answerLast(sick, withFinding ? counter::draw : counter::drawUnnoticed);
+
+        Future<Integer> next = threads.submit(counter::increment);
+        assertKeepsLeading(sick, next);
+        mayAppend.complete(null);
+
+        assertThat(next.get(1, TimeUnit.MINUTES)).isEqualTo(2);
+        cluster.nodes().forEach(node -> assertThat(counter(node).token()).isEqualTo(token));
+    }
+
+    @Test
+    void leaderThatCannotAppendStepsAsideIfTheOthersHaveItsLastAnswer() throws Exception {
+        RaftClusterNode sick = cluster.leader();
+        assertThat(answerLast(sick, counter(sick)::increment)).isEqualTo(2);
+
+        Future<Integer> next = threads.submit(counter(sick)::increment);
+        await().atMost(MINUTE)
+                .until(() ->
+                        others(sick).stream().anyMatch(node -> node.status().leading()));
+        mayAppend.complete(null);
+
+        assertThat(next.get(1, TimeUnit.MINUTES)).isEqualTo(3);
+    }
+
+    /** The leader answers the command, but appends nothing after it. So the log has neither a note nor a seal for that answer. */
+    private <T> T answerLast(RaftClusterNode leader, Callable<T> command) throws Exception {
+        Object admission = admissionOf(leader);
+        Future<T> call = startBehindReport(leader, command);
+        threads.execute(() -> {
+            synchronized (admission) {
+                released.complete(null);
+                mayAppend.join();
+            }
+        });
+        return call.get(1, TimeUnit.MINUTES);
+    }
+
+    /** The object whose monitor a leader needs for each append. */
+    private static Object admissionOf(RaftClusterNode node) {
+        Object runs = Objects.requireNonNull(ReflectionTestUtils.getField(node.bean(RaftNode.class), "runs"));
+        Object part = Objects.requireNonNull(ReflectionTestUtils.invokeMethod(runs, "running"));
+        for (String field : List.of("calls", "intake", "next", "log")) {
+            part = Objects.requireNonNull(ReflectionTestUtils.getField(part, field));
+        }
+        return part;
+    }
+
+    private static void awaitIdleLog(RaftClusterNode leader) {
+        AtomicLong before = new AtomicLong();
+        await().during(Duration.ofSeconds(1)).atMost(MINUTE).until(() -> {
+            long last = leader.status().lastIndex();
+            return before.getAndSet(last) == last;
+        });
+    }
+
+    /** Returns once the leader's apply thread waits for a report, with that command in hand. */
+    private <T> Future<T> startBehindReport(RaftClusterNode leader, Callable<T> command) {
+        awaitIdleLog(leader);
+        RaftNode node = leader.bean(RaftNode.class);
+        long before = node.applyingIndex();
+        var unused = startReport(leader);
+        Future<T> call = threads.submit(command);
+        await().atMost(MINUTE).until(() -> node.applyingIndex() > before);
+        return call;
+    }
+
+    private static void assertKeepsLeading(RaftClusterNode leader, Future<?> call) {
+        await().during(LONG_ENOUGH)
+                .atMost(MINUTE)
+                .failFast("the leader has stepped aside", () -> !leader.status().leading())
+                .until(() -> !call.isDone());
     }
 
     private <T> T resultAfterWaiting(RaftClusterNode leader, Callable<T> command) throws Exception {
         var unused = startReport(leader);
         Future<T> call = threads.submit(command);
-        await().during(LONG_ENOUGH)
-                .atMost(MINUTE)
-                .failFast("the leader has stepped aside", () -> !leader.status().leading())
-                .until(() -> !call.isDone());
+        assertKeepsLeading(leader, call);
         released.complete(null);
         return call.get(1, TimeUnit.MINUTES);
     }

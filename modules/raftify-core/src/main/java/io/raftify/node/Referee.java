@@ -2,6 +2,7 @@ package io.raftify.node;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -210,14 +211,6 @@ public interface Referee extends Standby, LeaderNotes {
         return true;
     }
 
-    /**
-     * Whether this member could take commands in place of a leader that has stalled, without changing any answer that depends on the
-     * entries that it has applied. The leader cannot decide that, because its own rules stand still with its apply thread.
-     */
-    default boolean mayTakeOver() {
-        return true;
-    }
-
     /** Why that member would only hand the leadership back, as a predicate of its name; null if it would not. */
     default @Nullable String objectionToLeader(String peer) {
         return null;
@@ -232,4 +225,45 @@ public interface Referee extends Standby, LeaderNotes {
     default @Nullable String prepareDeparture(String member) {
         return null;
     }
+
+    // Replacing a stalled leader
+
+    /** How a member's own results compare with the {@link #answers} of its leader. */
+    enum Verdict {
+        SAME,
+        /** The member has not applied all of those commands yet. */
+        BEHIND,
+        /** The results differ, or only a seal could show that the states are equal. */
+        DIFFERENT
+    }
+
+    /** The evidence of all that this leader has let out. Unlike a {@link #note}, it reaches the followers without the log. */
+    default byte[] answers() {
+        return new byte[0];
+    }
+
+    /** Compares this follower's results with the {@link #answers} of its leader. */
+    default Verdict compareWith(byte[] answers) {
+        return Verdict.SAME;
+    }
+
+    /**
+     * Whether this member would take commands in place of a leader that has stalled. The leader cannot decide that, because its own rules
+     * stand still with its apply thread.
+     */
+    default boolean mayTakeOver() {
+        return true;
+    }
+
+    /**
+     * Makes those {@link #answers} the last ones of that term. What this member computes afterwards stays inside until it follows a later leader.
+     *
+     * @return false if the member has let out more since then; nothing has changed in that case
+     */
+    default boolean endAnswers(long term, byte[] answers) {
+        return true;
+    }
+
+    /** These members run, but make no progress. Called whenever they change. */
+    default void stalled(Set<String> members) {}
 }

@@ -2,7 +2,6 @@ package io.raftify.member.calls;
 
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Outcome;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -11,25 +10,12 @@ import java.util.function.Consumer;
  */
 public final class Intake implements Calls.Leader {
 
-    /**
-     * The results that this member has let out as a leader.
-     *
-     * @param count a number that rises with each of them
-     * @param noted whether no entry is open, and this member has applied a note that it took after the last of them
-     */
-    public record Answers(long count, boolean noted) {}
-
     private static final Outcome STEPS_ASIDE = Outcome.of(Outcome.Kind.NOT_TAKEN, "it is about to step aside");
     private static final Outcome STEPPED_ASIDE = Outcome.of(Outcome.Kind.UNKNOWN, "it has stepped aside");
 
     private final Calls.Leader next;
     private final Consensus consensus;
     private final Demand demand = new Demand();
-    private final AtomicLong open = new AtomicLong();
-    private final AtomicLong answered = new AtomicLong();
-
-    /** The highest value of {@link #answered} that an applied note covers. */
-    private final AtomicLong noted = new AtomicLong();
 
     private volatile boolean draining;
 
@@ -42,14 +28,7 @@ public final class Intake implements Calls.Leader {
         return demand;
     }
 
-    public Answers answers() {
-        // In this order: an entry is counted as answered before it is no longer open.
-        boolean idle = open.get() == 0;
-        long count = answered.get();
-        return new Answers(count, idle && noted.get() == count);
-    }
-
-    /** While this is on, only notes are taken, so that a successor can apply and check all that this leader has answered. */
+    /** While this is on, only marks, seals and notes are taken, so that a successor can apply and check all that this leader has answered. */
     public void drain(boolean on) {
         draining = on;
     }
@@ -69,20 +48,12 @@ public final class Intake implements Calls.Leader {
         if (counted) {
             demand.begin();
         }
-        open.incrementAndGet();
-        long answeredBefore = answered.get();
         next.take(entry, outcome -> {
             if (counted) {
                 count(outcome);
             } else if (outcome.kind() == Outcome.Kind.NOT_TAKEN) {
                 demand.willComeAgain();
             }
-            if (outcome.kind() == Outcome.Kind.RESULT && note) {
-                noted.accumulateAndGet(answeredBefore, Math::max);
-            } else if (outcome.kind() == Outcome.Kind.RESULT) {
-                answered.incrementAndGet();
-            }
-            open.decrementAndGet();
             // The proposer then gets the result from the successor.
             boolean late = outcome.kind() == Outcome.Kind.RESULT && consensus.hasResigned(term);
             ended.accept(late ? STEPPED_ASIDE : outcome);

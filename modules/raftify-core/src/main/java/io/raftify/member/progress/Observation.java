@@ -1,7 +1,8 @@
 package io.raftify.member.progress;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.calls.Demand;
-import io.raftify.member.calls.Intake;
+import io.raftify.node.Referee.Verdict;
 import java.util.Set;
 
 /**
@@ -10,6 +11,7 @@ import java.util.Set;
  * @param term the term on its disk
  * @param leads whether it leads in that term, and has not stepped aside
  * @param followedTerm the last term whose leader its apply thread has announced
+ * @param answers the evidence of all that it has answered, if it leads
  * @param paused whether it refuses commands on purpose, as during a switch to another build
  * @param arrived the peers from which any call has arrived since the previous observation
  */
@@ -22,7 +24,8 @@ record Observation(
         Indexes indexes,
         Demand.Count commands,
         Demand.Count reads,
-        Intake.Answers answers,
+        ByteString answers,
+        Comparison comparison,
         boolean paused,
         Set<String> arrived) {
 
@@ -33,9 +36,12 @@ record Observation(
         /** It votes, but has not caught up since its start, and so is not ready anyway. */
         STARTING,
         VOTES,
-        /** It could also continue the state as the leader. */
+        /** It would also take commands as the leader. */
         LEADS
     }
+
+    /** How the member's results compare with those answers of its leader. */
+    record Comparison(ByteString answers, Verdict verdict) {}
 
     /**
      * Where the member is in the log.

@@ -1,11 +1,12 @@
 package io.raftify.member.progress;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.calls.CallParts;
-import io.raftify.member.calls.Intake;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.PeerParts;
+import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.node.Referee;
@@ -20,12 +21,13 @@ import java.util.function.BooleanSupplier;
  */
 record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallParts calls, BooleanSupplier caughtUp) {
 
-    Observation observe(long followedTerm, Set<String> arrived) {
+    /** @param leaderAnswers see {@link ProgressRule#leaderAnswers} */
+    Observation observe(long followedTerm, Set<String> arrived, ByteString leaderAnswers) {
         // The role comes between two readings of the term, so that it belongs to that term.
         long term = consensus.storedTerm();
         boolean leads = consensus.role() == Role.LEADER && consensus.storedTerm() == term;
-        // The answers come before the indexes, so that the log has the note that covers them.
-        Intake.Answers answers = answers();
+        // The answers come before the indexes, because they leave out what an applied note covers.
+        ByteString answers = leads ? ByteString.copyFrom(referee().answers()) : ByteString.EMPTY;
         // The fitness comes after the indexes, so that it covers all entries that they count as applied.
         Indexes indexes = indexes();
         return new Observation(
@@ -38,21 +40,18 @@ record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallPart
                 calls.intake().demand().count(),
                 calls.readDemand().count(),
                 answers,
-                leads && referee().refusal(term) != null,
+                new Comparison(leaderAnswers, referee().compareWith(leaderAnswers.toByteArray())),
+                leads && pausesOnPurpose(term),
                 arrived);
     }
 
-    /** Whether the members compare their results by the leader's notes. */
-    boolean usesNotes() {
-        return referee().build() != 0;
+    /** The referee ends a pause between two entries. If it is stuck there, the pause has no end. */
+    private boolean pausesOnPurpose(long term) {
+        return referee().refusal(term) != null && !apply.applier().isWorking();
     }
 
     private Referee referee() {
         return apply.applier().referee();
-    }
-
-    private Intake.Answers answers() {
-        return usesNotes() ? calls.intake().answers() : new Intake.Answers(0, true);
     }
 
     private Indexes indexes() {

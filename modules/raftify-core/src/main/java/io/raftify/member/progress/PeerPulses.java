@@ -95,7 +95,8 @@ final class PeerPulses {
                 .orElse(null);
     }
 
-    private static boolean isFree(Pulse pulse) {
+    /** Whether the sender could lead at once. */
+    static boolean isFree(Pulse pulse) {
         return pulse.getMayLead() && !pulse.getSlowToStore() && !pulse.getSlowToApply();
     }
 

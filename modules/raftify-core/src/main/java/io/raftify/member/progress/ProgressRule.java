@@ -1,15 +1,18 @@
 package io.raftify.member.progress;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.progress.Stall.Others;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
+import io.raftify.node.Referee.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,15 +45,14 @@ final class ProgressRule {
     /** If nobody has been elected for this long, no other member could be, whatever their pulses say. */
     private static final int UNITS_TO_DECLINE = 5;
 
-    /** A leader that has not applied its own note after this long is too stuck to do so, and steps aside without that. */
-    private static final int UNITS_FOR_NOTE = 1;
-
-    private static final long NO_NOTE = -1;
+    /** Followers that cannot reach their leader stay ready if it steps aside this soon. Otherwise no member might be ready afterwards. */
+    private static final int UNITS_TO_AWAIT_SUCCESSOR = 2 * UNITS_TO_STALL;
 
     private final String self;
     private final long unit;
     private final PeerPulses peers;
     private final Patience patience;
+    private final BiPredicate<Long, ByteString> endAnswers;
 
     private final Stall storing = new Stall();
     private final Stall applying = new Stall();
@@ -67,8 +69,14 @@ final class ProgressRule {
 
     private Obstacle asideFor = Obstacle.NONE;
 
-    /** @param now by the monotonic clock, in nanoseconds */
-    ProgressRule(String self, Duration electionTimeout, long now) {
+    /**
+     * Begins without any stall.
+     *
+     * @param now by the monotonic clock, in nanoseconds
+     * @param endAnswers see {@link io.raftify.node.Referee#endAnswers}
+     */
+    ProgressRule(String self, Duration electionTimeout, long now, BiPredicate<Long, ByteString> endAnswers) {
+        this.endAnswers = endAnswers;
         this.self = self;
         this.unit = Math.max(SHORTEST_UNIT.toNanos(), electionTimeout.toNanos());
         this.peers = new PeerPulses(unit);
@@ -85,6 +93,12 @@ final class ProgressRule {
     void heard(String peer, Pulse pulse, boolean answer) {
         peers.heard(peer, pulse, answer);
         patience.heard(pulse);
+    }
+
+    /** The answers that the next observation compares; empty if no peer leads. */
+    ByteString leaderAnswers() {
+        Map.Entry<String, Pulse> leader = peers.leader();
+        return leader == null ? ByteString.EMPTY : leader.getValue().getAnswers();
     }
 
     /** To be called once in every {@link #PERIOD}. */
@@ -148,6 +162,12 @@ final class ProgressRule {
                 && leader.getValue().getUnheardList().contains(self);
     }
 
+    /** Whether the calls of a majority do not reach the leader. A follower is then not at fault, and may succeed it. */
+    private boolean isLeaderUnreachable() {
+        Map.Entry<String, Pulse> leader = peers.leader();
+        return leader != null && leader.getValue().getObstacle() == Obstacle.CALLERS;
+    }
+
     private boolean isStalled(Stall stall) {
         return stall.blame() >= UNITS_TO_STALL * unit;
     }
@@ -159,13 +179,16 @@ final class ProgressRule {
         if (!isServing(own)) {
             return Obstacle.NONE;
         }
+        if (leading.isUnreachable()) {
+            return Obstacle.CALLERS;
+        }
         if (isStalled(storing)) {
             return Obstacle.DISK;
         }
         if (isStalled(applying)) {
             return obstacleToApplying(own.indexes());
         }
-        return isUnheard(own) ? Obstacle.LEADER : Obstacle.NONE;
+        return isUnheard(own) && !isLeaderUnreachable() ? Obstacle.LEADER : Obstacle.NONE;
     }
 
     /** Any other member is not ready for another reason, and says so itself. */
@@ -196,15 +219,11 @@ final class ProgressRule {
         /** A follower sends pulses all the time. So if it answers while none of its calls arrives, it cannot deliver them. */
         private final Map<String, Stall> deliveries = new TreeMap<>();
 
-        /** The same, blamed on the follower. That needs no successor, but it needs that the calls of others arrive. */
+        /** The same, for the readiness of the follower. That needs no successor. */
         private final Map<String, Stall> silences = new TreeMap<>();
 
         private long undelivered;
-
-        /** The count of answers when the last note of this stall was asked for. */
-        private long notedAnswers = NO_NOTE;
-
-        private long noteAge;
+        private boolean majorityIsSilent;
 
         Leading(long term) {
             this.term = term;
@@ -215,7 +234,9 @@ final class ProgressRule {
             // A voter that has only come as far as a leader that is stuck in an entry may be about to get stuck in it
             // too.
             long proof = applying.isHeldUp() ? log.applied() + 1 : 0;
-            boolean replaceable = successor(own, proof) != null;
+            // Any voter can win the election, so one that differs is enough to stay.
+            boolean replaceable = successor(own, voter -> voter.getAppliedIndex() >= proof) != null
+                    && own.voters().stream().map(peers::of).noneMatch(Pulse::getDiffers);
             boolean shared = applying.isHeldUp()
                     && peers.any(Pulse::getSlowToApply)
                     && !peers.any(peer -> peer.getAppliedIndex() > log.delivered());
@@ -228,35 +249,28 @@ final class ProgressRule {
 
             long blame = Math.max(Math.max(entries.blame(), undelivered), Math.max(commands.blame(), reads.blame()));
             patience.led(elapsed, blame);
-            if (blame < patience.nanos() / 2) {
-                notedAnswers = NO_NOTE;
-                return new Step.None();
-            }
-            boolean notes = notedAnswers != own.answers().count();
-            notedAnswers = own.answers().count();
-            noteAge = notes ? 0 : noteAge + elapsed;
-            if (blame < patience.nanos() || !replaceable) {
-                return notes ? new Step.Prepare() : new Step.None();
-            }
-            String successor = successor(own, Math.max(proof, entryToCheck(own)));
-            return successor != null
+            return blame >= patience.nanos() && replaceable
+                    ? stepAside(own, Math.max(proof, log.applied()))
+                    : new Step.None();
+        }
+
+        /** Drains until the voters have compared all answers of this leader, and a successor has applied that entry. */
+        private Step stepAside(Observation own, long applied) {
+            Predicate<Pulse> agrees = voter -> voter.getSameAnswers().equals(own.answers());
+            boolean compared = own.voters().stream()
+                    .map(peers::of)
+                    .filter(voter -> PeerPulses.isFree(voter) && voter.getStoredIndex() >= applied)
+                    .allMatch(agrees);
+            String successor = successor(own, agrees.and(voter -> voter.getAppliedIndex() >= applied));
+            return successor != null && compared && endAnswers.test(term, own.answers())
                     ? new Step.Resign(successor)
-                    : new Step.Drain(notes && !own.answers().noted());
+                    : new Step.Drain();
         }
 
-        /** The entry that a successor must have applied, so that it has compared its results with all answers of this leader. */
-        private long entryToCheck(Observation own) {
-            if (noteAge >= UNITS_FOR_NOTE * unit) {
-                return own.indexes().applied();
-            }
-            return own.answers().noted() ? own.indexes().last() : Long.MAX_VALUE;
-        }
-
-        /** A voter that has applied that entry, and could lead without this member; null if there is none. */
-        private @Nullable String successor(Observation own, long applied) {
+        /** A voter that passes the test, and could lead without this member; null if there is none. */
+        private @Nullable String successor(Observation own, Predicate<Pulse> test) {
             return peers.candidate(
-                    own.voters(),
-                    voter -> peers.of(voter).getAppliedIndex() >= applied && peers.hasMajority(voter, own.voters()));
+                    own.voters(), voter -> test.test(peers.of(voter)) && peers.hasMajority(voter, own.voters()));
         }
 
         /** One follower cannot tell which side is at fault, so only the time counts for which a majority has delivered nothing. */
@@ -268,7 +282,10 @@ final class ProgressRule {
                     .filter(voter ->
                             silences.containsKey(voter) && silences.get(voter).isHeldUp())
                     .count();
-            Others otherCallers = silent < majority ? Others.COULD : Others.UNKNOWN;
+            majorityIsSilent = silent >= majority;
+            boolean stepsAsideSoon =
+                    majorityIsSilent && others == Others.COULD && patience.nanos() <= UNITS_TO_AWAIT_SUCCESSOR * unit;
+            Others otherCallers = stepsAsideSoon ? Others.UNKNOWN : Others.COULD;
             for (String peer : peers.all().keySet()) {
                 boolean waiting = !own.arrived().contains(peer);
                 deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, unlessHeldUp(others));
@@ -295,6 +312,11 @@ final class ProgressRule {
                     .toList();
         }
 
+        /** Whether this leader has long served only its own callers. */
+        boolean isUnreachable() {
+            return majorityIsSilent && !unheard().isEmpty();
+        }
+
         /** The likeliest cause of the stall, for operators. */
         Obstacle obstacle() {
             if (undelivered >= patience.nanos()) {
@@ -312,6 +334,8 @@ final class ProgressRule {
     private Assessment assess(Observation own, boolean leads, Step step) {
         Indexes log = own.indexes();
         Obstacle obstacle = obstacle(own);
+        Verdict verdict = own.comparison().verdict();
+        boolean wouldLead = own.fitness() == Fitness.LEADS && obstacle == Obstacle.NONE;
         Pulse.Builder pulse = Pulse.newBuilder()
                 .setTerm(own.term())
                 .setLeads(leads)
@@ -320,15 +344,19 @@ final class ProgressRule {
                 .setSlowToStore(storing.isHeldUp())
                 .setSlowToApply(log.delivered() < committedBefore)
                 .setVotes(own.fitness() != Fitness.NONE && obstacle != Obstacle.DISK && obstacle != Obstacle.CALLERS)
-                .setMayLead(own.fitness() == Fitness.LEADS && obstacle == Obstacle.NONE)
+                .setMayLead(wouldLead && verdict != Verdict.DIFFERENT)
+                .setDiffers(wouldLead && verdict == Verdict.DIFFERENT)
+                .setAnswers(own.answers())
+                .setSameAnswers(verdict == Verdict.SAME ? own.comparison().answers() : ByteString.EMPTY)
                 .addAllReaches(peers.reached())
                 .addAllUnheard(leads ? leading.unheard() : List.of())
                 .setObstacle(obstacle);
         patience.describe(pulse);
 
         boolean late = isServing(own) && (pulse.getSlowToApply() || pulse.getSlowToStore());
-        // The followers commit without the leader's disk, until too many entries wait for it.
-        boolean serves = obstacle == Obstacle.NONE || (leads && obstacle == Obstacle.DISK && !isStalled(applying));
+        // The peers do not hear of this obstacle, because the leader names itself as the cause.
+        Obstacle here = obstacle == Obstacle.NONE && isServing(own) && isUnheard(own) ? Obstacle.LEADER : obstacle;
+        boolean serves = here == Obstacle.NONE || (leads && servesOwnCallers(here));
         return new Assessment(
                 pulse.build(),
                 serves,
@@ -337,7 +365,12 @@ final class ProgressRule {
                 step,
                 leaderByPulses(),
                 late,
-                stalled(obstacle));
+                stalled(here));
+    }
+
+    /** A leader needs no incoming call. It needs no disk either, until too many entries wait for it. */
+    private boolean servesOwnCallers(Obstacle obstacle) {
+        return (obstacle == Obstacle.DISK || obstacle == Obstacle.CALLERS) && !isStalled(applying);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
+import io.raftify.node.Referee;
 import io.raftify.transport.MemberTransport;
 import java.util.Collections;
 import java.util.HashSet;
@@ -49,11 +50,11 @@ public final class ProgressWatch implements AutoCloseable {
     private final Consensus consensus;
     private final PeerParts peers;
     private final CallParts calls;
+    private final Referee referee;
     private final Observer observer;
     private final LeaderNews news;
     private final ScheduledExecutorService thread;
     private final ExecutorService logging;
-    private final ExecutorService noting;
     private final Set<String> arrived = ConcurrentHashMap.newKeySet();
 
     /** Guarded by itself. */
@@ -81,12 +82,16 @@ public final class ProgressWatch implements AutoCloseable {
         this.consensus = consensus;
         this.peers = peers;
         this.calls = calls;
+        this.referee = apply.applier().referee();
         this.observer = new Observer(consensus, apply, peers, calls, caughtUp);
         this.news = new LeaderNews(context.leader(), leaderChanged);
-        this.rule = new ProgressRule(self, context.settings().electionTimeout(), System.nanoTime());
+        this.rule = new ProgressRule(
+                self,
+                context.settings().electionTimeout(),
+                System.nanoTime(),
+                (term, answers) -> referee.endAnswers(term, answers.toByteArray()));
         this.thread = MemberThreads.clock(self + "-progress");
         this.logging = MemberThreads.pool(self + "-progress-log", 1, MAX_WAITING_LOG_LINES);
-        this.noting = MemberThreads.pool(self + "-progress-note", 1, 1);
     }
 
     /** To be called once the engine runs. */
@@ -109,9 +114,15 @@ public final class ProgressWatch implements AutoCloseable {
     private Assessment assess() {
         Set<String> callers = new HashSet<>(arrived);
         arrived.removeAll(callers);
-        Observation own = observer.observe(news.followedTerm(), callers);
+        Observation own = observer.observe(news.followedTerm(), callers, leaderAnswers());
         synchronized (rule) {
             return rule.look(System.nanoTime(), own);
+        }
+    }
+
+    private ByteString leaderAnswers() {
+        synchronized (rule) {
+            return rule.leaderAnswers();
         }
     }
 
@@ -125,12 +136,8 @@ public final class ProgressWatch implements AutoCloseable {
             stepAside(now.pulse().getTerm(), resign.successor());
         }
         news.heard(now.leader(), now.late());
-        if (now.step().notes() && observer.usesNotes()) {
-            // The entry carries the leader's note on its last results. A voter that has computed others then may not
-            // lead.
-            inBackground(noting, () -> {
-                var unused = calls.commands().appendNote(new byte[0]);
-            });
+        if (!now.stalled().keySet().equals(before.stalled().keySet())) {
+            referee.stalled(now.stalled().keySet());
         }
         logChanges(before.stalled(), now.stalled());
     }
@@ -268,6 +275,5 @@ public final class ProgressWatch implements AutoCloseable {
     public void close() {
         thread.shutdownNow();
         logging.shutdown();
-        noting.shutdown();
     }
 }

@@ -44,20 +44,6 @@ class IntakeTests {
         assertThat(intake.demand().count().waiting()).isTrue();
     }
 
-    @Test
-    void noteCoversOnlyTheAnswersBeforeItWasTaken() {
-        take(Priority.mark(COMMAND));
-        assertThat(intake.answers()).isEqualTo(new Intake.Answers(0, false));
-        take(NOTE);
-        applyNext();
-        applyNext();
-        assertThat(intake.answers()).isEqualTo(new Intake.Answers(1, false));
-
-        take(NOTE);
-        applyNext();
-        assertThat(intake.answers()).isEqualTo(new Intake.Answers(1, true));
-    }
-
     private void take(byte[] entry) {
         intake.take(entry, outcome -> outcomes.add(outcome.kind()));
     }

@@ -2,11 +2,13 @@ package io.raftify.member.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.calls.Demand;
-import io.raftify.member.calls.Intake;
+import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.wire.Pulse;
+import io.raftify.node.Referee.Verdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,6 +56,9 @@ final class ModelCluster {
         Fault fault = Fault.NONE;
         boolean mayLead = true;
 
+        /** From this entry on, it computes other results than the leader. */
+        long differsFrom = Long.MAX_VALUE;
+
         /** How many times longer than the others it takes for a command. */
         double slowness = 1;
 
@@ -69,11 +74,16 @@ final class ModelCluster {
         private long worked;
         private long synced;
         private long lookAt;
+        private long compared;
         private boolean draining;
 
         Member(String name) {
             this.name = name;
-            this.rule = new ProgressRule(name, Duration.ofMillis(electionTimeout), 0);
+            this.rule = new ProgressRule(
+                    name,
+                    Duration.ofMillis(electionTimeout),
+                    0,
+                    (ledTerm, last) -> endsAnswers && last.equals(answers()));
             this.lookAt = random.nextLong(200);
         }
 
@@ -109,6 +119,11 @@ final class ModelCluster {
     /** Whether the leader refuses commands on purpose. */
     boolean paused;
 
+    /** False while the leader lets out another answer whenever it is about to step aside. */
+    boolean endsAnswers = true;
+
+    long lastAnswered;
+
     @Nullable Member leader;
 
     int resignations;
@@ -116,16 +131,11 @@ final class ModelCluster {
 
     private final Set<String> voters = new TreeSet<>();
     private final List<Long> costs = new ArrayList<>();
-
-    /** For each entry, the last command that its note covers. */
-    private final List<Long> notes = new ArrayList<>();
-
     private final Deque<Long> inFlight = new ArrayDeque<>();
     private final PriorityQueue<Delivery> network = new PriorityQueue<>(Comparator.comparingLong(Delivery::at));
     private final Set<Member> cutOff = new HashSet<>();
     private long term = 1;
     private long served;
-    private long lastAnswered;
     private boolean refused;
     private long servedOnFollowerAt;
     private long longestOutage;
@@ -232,12 +242,21 @@ final class ModelCluster {
 
     private void append(Member current, long millis) {
         costs.add(millis);
-        notes.add(lastAnswered);
         current.last = costs.size();
     }
 
-    private boolean hasCheckedAllAnswers(Member member) {
-        return member.applied > 0 && notes.get((int) member.applied - 1) >= lastAnswered;
+    private ByteString answers() {
+        return ByteString.copyFromUtf8(Long.toString(lastAnswered));
+    }
+
+    private static Comparison compare(Member member) {
+        ByteString answers = member.rule.leaderAnswers();
+        long answered = answers.isEmpty() ? 0 : Long.parseLong(answers.toStringUtf8());
+        if (member.applied < answered) {
+            return new Comparison(answers, Verdict.BEHIND);
+        }
+        member.compared = Math.max(member.compared, answered);
+        return new Comparison(answers, answered < member.differsFrom ? Verdict.SAME : Verdict.DIFFERENT);
     }
 
     private void work(Member member) {
@@ -274,7 +293,8 @@ final class ModelCluster {
                 new Indexes(member.last, member.stored, member.committed, member.applied, member.applied, false),
                 new Demand.Count(served, leads && (refused || !inFlight.isEmpty())),
                 new Demand.Count(0, false),
-                new Intake.Answers(served, member.applied == member.last && hasCheckedAllAnswers(member)),
+                leads ? answers() : ByteString.EMPTY,
+                compare(member),
                 paused,
                 Set.copyOf(member.arrived));
         member.arrived.clear();
@@ -283,9 +303,6 @@ final class ModelCluster {
         member.assessment = assessment;
         member.draining = assessment.step() instanceof Step.Drain;
         others(member).forEach(peer -> exchange(member, peer, assessment.pulse()));
-        if (assessment.step().notes() && member.fault != Fault.ADMISSION_HANGS) {
-            append(member, 0);
-        }
         if (assessment.step() instanceof Step.Resign resign) {
             resign(member, resign.successor());
         }
@@ -315,11 +332,12 @@ final class ModelCluster {
         assertThat(successor.applied)
                 .as("the successor has all that was answered")
                 .isGreaterThanOrEqualTo(former.applied);
-        if (former.fault != Fault.ADMISSION_HANGS) {
-            assertThat(hasCheckedAllAnswers(successor))
-                    .as("the successor has checked the note of the last answer")
-                    .isTrue();
-        }
+        assertThat(successor.compared)
+                .as("the last answer that the successor has compared")
+                .isEqualTo(lastAnswered);
+        assertThat(successor.differsFrom)
+                .as("the successor's first other result")
+                .isGreaterThan(lastAnswered);
         resignations++;
         leader = null;
         asked = successor;

@@ -223,6 +223,68 @@ class ProgressRuleTests {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"WRITES_HANG", "APPLYING_HANGS", "ADMISSION_HANGS", "PORT_BLOCKED"})
+    void leaderStaysWhileAnyVoterWouldChangeItsLastAnswer(Fault fault) {
+        rounds(List.of(3, 5), cluster -> {
+            Member differing = cluster.others(cluster.leader()).get(0);
+            differing.differsFrom = cluster.lastAnswered;
+            cluster.leader().fault = fault;
+            cluster.run(10 * unit(cluster));
+            assertThat(cluster.resignations).isZero();
+
+            // A note in the log has the same effect, because the voter is then no longer confirmed.
+            differing.mayLead = false;
+            cluster.run(5 * unit(cluster));
+            assertThat(cluster.resignations).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void differenceThatTheLeaderHasNotAnsweredDoesNotKeepIt() {
+        rounds(List.of(3, 5), cluster -> {
+            cluster.leader().fault = Fault.APPLYING_HANGS;
+            cluster.run(100);
+            cluster.members.forEach(member -> member.differsFrom = cluster.lastAnswered + 1);
+            cluster.run(4 * unit(cluster));
+
+            assertThat(cluster.resignations).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void leaderStaysUntilItHasEndedItsAnswers() {
+        rounds(List.of(3, 5), cluster -> {
+            cluster.endsAnswers = false;
+            cluster.leader().fault = Fault.APPLYING_HANGS;
+            cluster.run(10 * unit(cluster));
+            assertThat(cluster.resignations).isZero();
+
+            cluster.endsAnswers = true;
+            cluster.run(unit(cluster));
+            assertThat(cluster.resignations).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void onlyTheLeaderIsReadyWhileItsPortIsBlockedAndItHasNoSuccessor() {
+        rounds(List.of(3, 4, 5), cluster -> {
+            Member sick = cluster.leader();
+            List<Member> followers = cluster.others(sick);
+            followers.forEach(follower -> follower.mayLead = false);
+            sick.fault = Fault.PORT_BLOCKED;
+            cluster.run(6 * unit(cluster), () -> assertServe(List.of(sick)));
+
+            assertThat(followers).noneMatch(Member::serves).noneMatch(Member::declines);
+            assertThat(Objects.requireNonNull(sick.assessment).stalled()).containsOnlyKeys(sick.name);
+
+            followers.get(0).mayLead = true;
+            cluster.run(5 * unit(cluster));
+            assertThat(cluster.leader()).isSameAs(followers.get(0));
+            assertServe(followers);
+        });
+    }
+
     @Test
     void leaderStaysIfTheOthersCouldNotElectAnother() {
         rounds(List.of(3, 5), cluster -> {

@@ -197,6 +197,27 @@ class StalledMemberTests {
 
     @Test
     @Tag("slow")
+    void followersAreNotReadyWhileOnlyALeaderWithoutASuccessorServes() {
+        Member leader = cluster.leader();
+        List<Member> followers = others(leader);
+        // They cannot elect one of themselves either.
+        followers.forEach(follower -> begin(Fault.CANNOT_CONNECT, follower));
+
+        await().atMost(DEADLINE).untilAsserted(() -> {
+            for (Member follower : followers) {
+                assertThat(follower.status().caughtUp()).isFalse();
+                assertThat(follower.node.warnings().get("peerStalled")).contains(leader.name, "port");
+            }
+        });
+        assertThat(new String(propose(leader, "served").join(), UTF_8)).isEqualTo("2");
+        assertThat(leader.status().caughtUp()).isTrue();
+
+        heal();
+        awaitAllReady();
+    }
+
+    @Test
+    @Tag("slow")
     void leaderWhoseSyncsHangIsNamedButStaysWhileItServes() {
         Member leader = cluster.leader();
         Member caller = cluster.follower();

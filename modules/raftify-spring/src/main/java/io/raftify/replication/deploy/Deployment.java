@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -39,7 +40,8 @@ public final class Deployment implements Referee, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Deployment.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private record Run(Shell shell, Watch watch, RunningCommand command, Departures departures) {}
+    private record Run(
+            Shell shell, Watch watch, RunningCommand command, Departures departures, Succession succession) {}
 
     private final LocalState state;
     private final Exposure exposure;
@@ -117,7 +119,8 @@ public final class Deployment implements Referee, AutoCloseable {
                 shell,
                 watch,
                 new RunningCommand(shell, watch, state, exposure, divergence, distrusted),
-                new Departures(shell, watch, state, !distrusted.isEmpty(), watching::wake));
+                new Departures(shell, watch, state, !distrusted.isEmpty(), watching::wake),
+                new Succession(shell, exposure.fence()));
         exposure.connect(
                 watching::wake,
                 this::obstacle,
@@ -179,6 +182,7 @@ public final class Deployment implements Referee, AutoCloseable {
         }
         Shell shell = shell();
         Watch watch = watch();
+        Succession succession = run().succession;
         shell.member.betweenEntries(() -> {
             if (shell.company().earlierRelease()) {
                 command().stopIfDoubted();
@@ -193,6 +197,7 @@ public final class Deployment implements Referee, AutoCloseable {
             if (shell.rules().mayResume()) {
                 shell.resume();
             }
+            succession.look();
             if (shell.rules().standing() == Standing.CONFIRMED && shell.rules().deciding() == build()) {
                 shell.copier.decides();
             }
@@ -282,6 +287,7 @@ public final class Deployment implements Referee, AutoCloseable {
         if (applied.entry().content() instanceof Entry.Mark) {
             watch().comparisonDue(false);
         }
+        run().succession.applied(applied);
         shell.read(applied.entry(), applied);
         shell.runPosted();
     }
@@ -356,6 +362,7 @@ public final class Deployment implements Referee, AutoCloseable {
                     index, Objects.requireNonNullElse(refusal, "its state machine has not restored the snapshot"));
         } else {
             shell.load(found);
+            run().succession.loaded(index);
             trustReplay(shell, index);
         }
     }
@@ -558,13 +565,30 @@ public final class Deployment implements Referee, AutoCloseable {
         return run().departures.mayTransferTo(peer);
     }
 
-    /** After an erratic command, only a seal shows that this member has the state from which the leader has answered. */
+    @Override
+    public byte[] answers() {
+        return run().succession.answers().toByteArray();
+    }
+
+    @Override
+    public Verdict compareWith(byte[] answers) {
+        return run().succession.compareWith(answers);
+    }
+
     @Override
     public boolean mayTakeOver() {
-        Shell shell = shell();
-        return !shell.company().earlierRelease()
-                && !shell.isDoubted()
-                && shell.ask(rules -> rules.mayTransferTo(shell.member.self()) && rules.mayServeReaders());
+        return run().succession.mayTakeOver();
+    }
+
+    @Override
+    public boolean endAnswers(long term, byte[] answers) {
+        return run().succession.endAnswers(term, answers);
+    }
+
+    @Override
+    public void stalled(Set<String> members) {
+        run().succession.stalled(members);
+        watching.wake();
     }
 
     @Override

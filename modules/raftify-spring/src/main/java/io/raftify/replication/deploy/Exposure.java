@@ -34,6 +34,7 @@ public final class Exposure {
         static final Gate OPEN = new Gate(Long.MAX_VALUE, true, true);
     }
 
+    private final Fence fence = new Fence();
     private final AtomicLong arrived = new AtomicLong();
     private final AtomicLong left = new AtomicLong();
     private volatile Gate gate = Gate.OPEN;
@@ -87,6 +88,10 @@ public final class Exposure {
         return gate;
     }
 
+    Fence fence() {
+        return fence;
+    }
+
     void running(long command) {
         lastCommand = command;
     }
@@ -95,6 +100,7 @@ public final class Exposure {
         replacements.incrementAndGet();
         lastCommand = command;
         lastChange = command;
+        fence.replaced(command);
     }
 
     /** The running command has got the state lock. */
@@ -113,7 +119,9 @@ public final class Exposure {
 
     /** The same, for a caller that then lets them out. The member first records that it has done so. */
     public boolean release(long command) {
-        return mayExpose(command) && isAdmitted(command, WRITE_WAIT);
+        ExposureLimit connected = limit;
+        // The fence comes last, because the leader can step aside during a write that hangs.
+        return mayExpose(command) && (connected == null || connected.admit(command, WRITE_WAIT)) && fence.pass(command);
     }
 
     /**
@@ -127,17 +135,16 @@ public final class Exposure {
         }
         // Without standbys, a weaker query may read a state that is not confirmed, and that never counts.
         long command = lastChange;
-        if (mayExpose(command) && !isAdmitted(command, timeout)) {
+        if (!mayExpose(command)) {
+            return fence.allows(command);
+        }
+        ExposureLimit connected = limit;
+        if (connected != null && !connected.admitWithin(command, timeout)) {
             throw new ReadUnavailableException(
                     "The query was not answered, because this member cannot write its replay record. Ask another member, and check"
                             + " this member's disk.");
         }
-        return true;
-    }
-
-    private boolean isAdmitted(long command, Duration timeout) {
-        ExposureLimit connected = limit;
-        return connected == null || connected.admit(command, timeout);
+        return fence.pass(command);
     }
 
     /**
@@ -184,7 +191,7 @@ public final class Exposure {
             }
         };
         wake.run();
-        if (!timeout.isZero() && await(() -> mayRead(current), timeout)) {
+        if (!timeout.isZero() && await(() -> mayRead(current) && fence.allows(lastChange), timeout)) {
             return started;
         }
         started.run();
