@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ public final class JavaProcess implements AutoCloseable {
     public long pid() {
         Process current = started();
         return current.descendants().findFirst().map(ProcessHandle::pid).orElse(current.pid());
+    }
+
+    /** Completes when the current run has ended. */
+    CompletableFuture<?> onExit() {
+        return started().onExit();
     }
 
     public int exitCode() {

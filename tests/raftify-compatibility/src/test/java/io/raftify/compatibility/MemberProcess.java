@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
 import io.raftify.testing.JavaProcess;
+import io.raftify.testing.SharedClasses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class MemberProcess {
     private void launch(List<Path> classPath, List<String> arguments) {
         arguments.add("--spring.main.web-application-type=servlet");
         arguments.add("--server.port=" + http.port());
-        process.start(Jvm.command(classPath, LedgerApplication.class, arguments));
+        SharedClasses.start(process, Jvm.command(classPath, LedgerApplication.class, arguments));
     }
 
     void lead() {

@@ -153,8 +153,14 @@ final class ReleaseBuild {
     /** The ledger application with the release's starter and the library versions that it shipped with. */
     List<Path> applicationClassPath() throws IOException {
         Path sample = cache.resolve("sample-app");
-        FileSystemUtils.deleteRecursively(sample);
-        Archives.extract(checkout.resolve("sample-app/target/sample-app.jar"), sample);
+        Path jar = checkout.resolve("sample-app/target/sample-app.jar");
+        Path extracted =
+                sample.resolve("extracted-" + Files.getLastModifiedTime(jar).toMillis());
+        if (!Files.exists(extracted)) {
+            FileSystemUtils.deleteRecursively(sample);
+            Archives.extract(jar, sample);
+            Files.createFile(extracted);
+        }
         List<Path> classPath =
                 new ArrayList<>(List.of(Path.of("target", "test-classes").toAbsolutePath()));
         try (Stream<Path> libraries = Files.list(sample.resolve("BOOT-INF/lib"))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
 import io.raftify.testing.JavaProcess;
+import io.raftify.testing.SharedClasses;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -67,7 +68,7 @@ final class Instance {
         }
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("CLASSPATH", libraries() + File.pathSeparator + next.classes());
-        process.start(builder);
+        SharedClasses.start(process, builder);
         inRotation = true;
     }
 

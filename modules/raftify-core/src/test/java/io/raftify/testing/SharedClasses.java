@@ -1,0 +1,101 @@
+package io.raftify.testing;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Shortens the start of a JVM that tests start many times, with the JDK's class data sharing. The first process lists the classes that it
+ * loads. When it has exited, the classes of third-party libraries go into an archive in {@code target}, which later processes map.
+ */
+@NullMarked
+public final class SharedClasses {
+
+    private static final Path DIRECTORY = Path.of("target", "shared-classes").toAbsolutePath();
+    private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Set<Path> begun = ConcurrentHashMap.newKeySet();
+
+    private SharedClasses() {}
+
+    /** Starts a {@code java} command whose class path is in the variable {@code CLASSPATH}. The libraries move to its front. */
+    public static void start(JavaProcess process, ProcessBuilder java) {
+        String classPath = Objects.requireNonNull(java.environment().get("CLASSPATH"));
+        List<String> entries = new ArrayList<>(List.of(classPath.split(File.pathSeparator, -1)));
+        List<String> libraries =
+                entries.stream().filter(SharedClasses::isLibrary).toList();
+        entries.removeAll(libraries);
+        entries.addAll(0, libraries);
+        java.environment().put("CLASSPATH", String.join(File.pathSeparator, entries));
+
+        Path archive = archiveOf(libraries);
+        if (Files.exists(archive)) {
+            process.start(withOption(java, "-XX:SharedArchiveFile=" + archive));
+        } else if (begun.add(archive)) {
+            Path classes = createList();
+            process.start(withOption(java, "-XX:DumpLoadedClassList=" + classes));
+            var unused = process.onExit().thenRunAsync(() -> dump(libraries, classes, archive));
+        } else {
+            process.start(java);
+        }
+    }
+
+    private static boolean isLibrary(String entry) {
+        return entry.endsWith(".jar") && !new File(entry).getName().startsWith("raftify-");
+    }
+
+    /** The JVM ignores an archive if a library has been modified, so the name depends on those times. */
+    private static Path archiveOf(List<String> libraries) {
+        String identity = libraries.stream()
+                .map(library -> library + new File(library).lastModified())
+                .collect(Collectors.joining("\n", Runtime.version().toString(), ""));
+        return DIRECTORY.resolve(UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)) + ".jsa");
+    }
+
+    private static ProcessBuilder withOption(ProcessBuilder java, String option) {
+        List<String> command = new ArrayList<>(java.command());
+        command.add(1, option);
+        return java.command(command);
+    }
+
+    private static Path createList() {
+        try {
+            return Files.createTempFile(Files.createDirectories(DIRECTORY), "classes", ".txt");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static void dump(List<String> libraries, Path classes, Path archive) {
+        Path unfinished = Path.of(classes + ".jsa");
+        try {
+            // A kill can cut off the last line.
+            String listed = Files.readString(classes);
+            Files.writeString(classes, listed.substring(0, listed.lastIndexOf('\n') + 1));
+            ProcessBuilder java = new ProcessBuilder(
+                    Processes.jdkTool("java"),
+                    "-Xshare:dump",
+                    "-XX:SharedClassListFile=" + classes,
+                    "-XX:SharedArchiveFile=" + unfinished);
+            java.environment().put("CLASSPATH", String.join(File.pathSeparator, libraries));
+            Processes.run(java, DUMP_TIMEOUT).successfully();
+            Files.move(unfinished, archive, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException | AssertionError failure) {
+            System.err.println("Processes start more slowly, because " + archive + " could not be written: " + failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
