@@ -31,6 +31,7 @@ class OverloadTest {
     void of_very_many_commands_at_once_the_accepted_are_applied_once_and_the_others_are_refused_at_once() {
         try (TestCluster cluster = TestCluster.of(
                         3, directory, settings -> settings.electionTimeout(TestCluster.PATIENT_ELECTION_TIMEOUT))
+                .withStores(UnreliableStore::new)
                 .startAll()) {
             TestCluster.Member leader = cluster.leader();
             leader.write("begin");
@@ -40,12 +41,18 @@ class OverloadTest {
             AtomicInteger ended = new AtomicInteger();
             long[] nanos = new long[COMMANDS];
             int refusals = 0;
+            // The disks hang until the first refusal, so that a slow caller overloads the leader too.
+            List<UnreliableStore> disks = cluster.running().stream()
+                    .map(member -> (UnreliableStore) member.store())
+                    .toList();
+            disks.forEach(UnreliableStore::hang);
             for (int i = 0; i < COMMANDS; i++) {
                 String line = Integer.toString(i);
                 long begin = System.nanoTime();
                 var call = leader.node.propose(line.getBytes(UTF_8), TestCluster.DEADLINE);
                 if (call.isCompletedExceptionally()) {
                     nanos[refusals++] = System.nanoTime() - begin;
+                    disks.forEach(UnreliableStore::heal);
                 }
                 call.whenComplete((position, failure) -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -59,6 +66,7 @@ class OverloadTest {
                     ended.incrementAndGet();
                 });
             }
+            disks.forEach(UnreliableStore::heal);
             await().atMost(Duration.ofMinutes(2)).until(() -> ended.get() == COMMANDS);
 
             assertThat(unexpected).isEmpty();

@@ -69,7 +69,8 @@ class HandOverTest {
 
     @Test
     void a_member_that_was_down_while_a_hand_over_failed_gets_the_commands_when_it_is_back() {
-        try (TestCluster cluster = TestCluster.of(3, directory)) {
+        Duration patience = TestCluster.PATIENT_ELECTION_TIMEOUT;
+        try (TestCluster cluster = TestCluster.of(3, directory, settings -> settings.electionTimeout(patience))) {
             cluster.startAll();
             cluster.awaitAgreement();
             TestCluster.Member first = cluster.leader();
