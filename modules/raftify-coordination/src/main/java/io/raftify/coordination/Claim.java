@@ -26,6 +26,10 @@ final class Claim {
     private long token;
     private boolean submitted;
     private boolean ended;
+
+    /** Whether a caller has the lease, and has not closed it. */
+    private boolean open;
+
     private long endedAt;
     private LossCause lossCause = LossCause.EXPIRED;
     private long heldSince = renewedAt;
@@ -113,6 +117,7 @@ final class Claim {
             return false;
         }
         submitted = false;
+        open = false;
         end();
         return true;
     }
@@ -127,6 +132,20 @@ final class Claim {
             lossCause = cause;
             endedAt = System.nanoTime();
             decided.countDown();
+        }
+    }
+
+    /** Gives the lock to the caller. Returns false if the claim has ended. */
+    synchronized boolean handOver() {
+        open = !ended;
+        return open;
+    }
+
+    /** Makes the ticket due for release, even if a command for it is in flight, unless its holder may be working. */
+    synchronized void withdrawUnlessOpen() {
+        if (!open) {
+            end();
+            submitted = true;
         }
     }
 
@@ -156,7 +175,7 @@ final class Claim {
     }
 
     synchronized boolean needsRelease() {
-        return submitted && !alive();
+        return submitted && !alive() && lossCause != LossCause.SHUTDOWN;
     }
 
     /** Whether the ticket is due to expire anyway. */

@@ -92,6 +92,15 @@ final class Claims implements LockTable.Listener, AutoCloseable {
         }
     }
 
+    /** Rejects new claims. The others continue until {@link #close}. */
+    void beginClose() {
+        closed = true;
+    }
+
+    boolean isClosing() {
+        return closed;
+    }
+
     /** Open leases are left to expire, because their holders may still be working. */
     @Override
     public void close() {

@@ -37,6 +37,9 @@ final class LockClient implements AutoCloseable {
     /** How long a cluster that has a quorum may take to answer after the caller's wait is over. */
     private static final Duration MAX_OVERRUN = Duration.ofSeconds(2);
 
+    /** How long a shutdown waits for the requests and releases in flight. */
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
+
     private static final Duration POLL = Duration.ofMillis(10);
 
     /** Clients come and go, so one that dies in a queue must not block it for a long lease. */
@@ -59,6 +62,7 @@ final class LockClient implements AutoCloseable {
     private final LocalQueues queues = new LocalQueues();
     private final OpenLeases leases = new OpenLeases();
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger releasing = new AtomicInteger();
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
 
     private volatile boolean stopping;
@@ -218,7 +222,13 @@ final class LockClient implements AutoCloseable {
             }
             boolean held = false;
             try {
-                held = complete(() -> claim.awaitGrant(stopping ? 0 : left()) && (!shortened || lengthen(claim)));
+                boolean granted =
+                        complete(() -> claim.awaitGrant(stopping ? 0 : left()) && (!shortened || lengthen(claim)));
+                if (claims.isClosing()) {
+                    // Nothing would renew the lease, and the caller might be too late to release it.
+                    throw Claims.shuttingDown(name);
+                }
+                held = granted && claim.handOver();
             } finally {
                 if (!held) {
                     release(claim, false);
@@ -253,8 +263,8 @@ final class LockClient implements AutoCloseable {
                 status = requestTicket(request);
             } catch (RuntimeException failure) {
                 if (failure instanceof OutcomeUnknownException unknown) {
-                    if (origin.client()) {
-                        claim.doubt(unknown); // A member finds its late tickets in its own table.
+                    if (origin.client() || stopping) {
+                        claim.doubt(unknown); // A member that keeps running finds its late tickets in its own table.
                     }
                     claims.releaseLater(claim);
                 } else {
@@ -334,14 +344,26 @@ final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Returns false if the ticket had been lost. That case does not block, since the member is probably partitioned.
+     * Returns false if the ticket had been lost. Except at a shutdown, that case does not block, since the member is probably partitioned.
      *
      * @param patient whether to wait for the whole proposal timeout before the release continues in the background
      */
     boolean release(Claim claim, boolean patient) {
-        if (!claim.beginRelease()) {
+        releasing.incrementAndGet();
+        try {
+            if (claim.beginRelease()) {
+                return sendRelease(claim, patient);
+            }
+            if (claims.isClosing()) {
+                sendRelease(claim, false); // No background task is left to do it.
+            }
             return false;
+        } finally {
+            releasing.decrementAndGet();
         }
+    }
+
+    private boolean sendRelease(Claim claim, boolean patient) {
         Supplier<Boolean> release = () -> Interrupts.deferring(() -> releaseTicket(claim.owner()));
         try {
             boolean existed =
@@ -399,12 +421,12 @@ final class LockClient implements AutoCloseable {
     /** Runs before the member stops, or the client disconnects. A ticket that is left in a queue would block the lock for its whole lease. */
     @Override
     public void close() {
+        claims.beginClose();
         stopWaiting();
-        // A caller whose request is in flight withdraws its ticket itself, or leaves it for the release below.
-        for (long millis = 0; waiting.get() > 0 && millis < MAX_OVERRUN.toMillis(); millis += POLL.toMillis()) {
-            LockSupport.parkNanos(POLL.toNanos());
-        }
+        boolean interrupted = Thread.interrupted();
         try {
+            awaitCallers();
+            claims.stream().forEach(Claim::withdrawUnlessOpen);
             boolean more = true;
             while (more) {
                 more = renewal.releaseEnded();
@@ -416,6 +438,18 @@ final class LockClient implements AutoCloseable {
         } finally {
             claims.close();
             leases.check();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** A release from here could overtake a request in flight, or make a caller's own release look like a loss. */
+    private void awaitCallers() {
+        long began = System.nanoTime();
+        while (waiting.get() + releasing.get() > 0 && System.nanoTime() - began < CLOSE_WAIT.toNanos()) {
+            leases.check();
+            LockSupport.parkNanos(POLL.toNanos());
         }
     }
 

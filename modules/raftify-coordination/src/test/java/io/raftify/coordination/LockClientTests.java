@@ -15,6 +15,7 @@ import io.raftify.replication.events.Notices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("extended")
 class LockClientTests {
@@ -83,8 +86,9 @@ class LockClientTests {
         assertThat(waiter.get(30, TimeUnit.SECONDS).valid()).isTrue();
     }
 
-    @Test
-    void clientResolvesALostRequestSoThatItCannotFollowItsRelease() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void closeResolvesALostRequestSoThatItCannotFollowItsRelease(boolean onClient) {
         LeadersTable table = new LeadersTable() {
             @Override
             public synchronized Reply apply(Change change, @Nullable CommandContext context) {
@@ -98,7 +102,11 @@ class LockClientTests {
                 return super.apply(change, null);
             }
         };
-        LockClient client = new LockClient(table, new Claims(), new Origin(true, () -> true, table::read));
+        LockClient client = new LockClient(table, new Claims(), new Origin(onClient, () -> true, table::read));
+        if (!onClient) {
+            client.stopWaiting();
+        }
+
         assertThatThrownBy(() -> client.acquire("lock", MINUTE, Duration.ZERO))
                 .isInstanceOf(OutcomeUnknownException.class);
 
@@ -145,6 +153,98 @@ class LockClientTests {
         assertThatThrownBy(() -> waiter.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(NodeStoppedException.class);
         await().atMost(MINUTE).untilTrue(disconnected);
         assertThat(table.tickets()).extracting(LockTable.Ticket::owner).containsExactly("1@other");
+    }
+
+    /** Holds back the first command of one kind, and rejects commands once the client is closed. */
+    private static class SlowTable extends LeadersTable {
+        final CompletableFuture<Boolean> reached = new CompletableFuture<>();
+        final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+        final LockClient client = new LockClient(this, new Claims(), new Origin(false, () -> true, this::read));
+        private final LockTable.Operation slow;
+        private volatile boolean disconnected;
+
+        SlowTable(LockTable.Operation slow) {
+            this.slow = slow;
+        }
+
+        /** A request is held back after it is applied, and a release before. */
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Other calls continue while one waits.
+        public Reply apply(Change change, @Nullable CommandContext context) {
+            if (slow == LockTable.Operation.RELEASE) {
+                holdBack(change);
+            }
+            if (disconnected || Thread.currentThread().isInterrupted()) {
+                throw new NodeStoppedException("Injected.");
+            }
+            Reply reply = super.apply(change, null);
+            holdBack(change);
+            return reply;
+        }
+
+        private void holdBack(Change change) {
+            if (change.operation() == slow && reached.complete(true)) {
+                proceed.orTimeout(1, TimeUnit.MINUTES).join();
+            }
+        }
+
+        /** Closes the client on an interrupted thread. The slow command continues during the close, or only after it. */
+        void shutDown(boolean continuesInTime) {
+            await().atMost(MINUTE).until(reached::isDone);
+            Thread shutdown = new Thread(() -> {
+                Thread.currentThread().interrupt();
+                client.close();
+                disconnected = true;
+            });
+            shutdown.start();
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(MINUTE)
+                    .until(() ->
+                            disconnected || (continuesInTime && shutdown.getState() == Thread.State.TIMED_WAITING));
+            proceed.complete(true);
+            await().atMost(MINUTE).until(() -> disconnected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void closeReleasesAGrantThatHasNotReachedItsCaller(boolean arrivesInTime) {
+        SlowTable table = new SlowTable(LockTable.Operation.TRY);
+        FutureTask<?> caller = new FutureTask<>(() -> table.client.acquire("lock", MINUTE, Duration.ZERO));
+        new Thread(caller).start();
+
+        table.shutDown(arrivesInTime);
+
+        assertThat(table.size()).isZero();
+        assertThatThrownBy(() -> caller.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(NodeStoppedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void closeCompletesAReleaseAndKeepsAnOpenLease(boolean arrivesInTime) throws Exception {
+        SlowTable table = new SlowTable(LockTable.Operation.RELEASE);
+        Lease open = table.client.acquire("open", MINUTE, Duration.ZERO).orElseThrow();
+        Lease closed = table.client.acquire("closed", MINUTE, Duration.ZERO).orElseThrow();
+        new Thread(closed::close).start();
+
+        table.shutDown(arrivesInTime);
+
+        assertThat(table.tickets()).extracting(LockTable.Ticket::name).containsExactly("open");
+        assertThat(open.valid()).isFalse();
+    }
+
+    @Test
+    void leaseThatIsClosedBeforeTheMemberStopsIsReleased() throws Exception {
+        LeadersTable table = new LeadersTable();
+        LockClient client = new LockClient(table, new Claims(), new Origin(false, () -> true, table::read));
+        Lease lease = client.acquire("lock", MINUTE, Duration.ZERO).orElseThrow();
+        client.close();
+        client.releaseEnded();
+        assertThat(table.size()).isOne();
+
+        lease.close();
+
+        assertThat(table.size()).isZero();
     }
 
     @Test
