@@ -58,9 +58,7 @@ final class LmdbLog extends EntryLog {
             long index = before.last();
             for (byte[] value : values) {
                 index++;
-                if (!database.put(transaction, Values.key(index), value, PutFlags.MDB_APPEND)) {
-                    throw new IllegalStateException("Entry " + index + " or a later one is already stored");
-                }
+                database.put(transaction, Values.key(index), value, PutFlags.MDB_APPEND);
             }
         });
     }
