@@ -1,5 +1,6 @@
 package io.raftify.backup;
 
+import io.raftify.internal.BackupDirectories;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,7 +46,7 @@ final class DirectoryBackupStore implements BackupStore {
                 channel.force(true);
             }
             Files.move(incomplete, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(directory);
+            BackupDirectories.sync(directory);
         } finally {
             Files.deleteIfExists(incomplete);
         }
@@ -56,16 +57,7 @@ final class DirectoryBackupStore implements BackupStore {
         if (parent != null && !Files.isDirectory(directory)) {
             create(parent);
             Files.createDirectories(directory);
-            sync(parent);
-        }
-    }
-
-    /** Windows cannot open a directory. */
-    static void sync(Path directory) throws IOException {
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            try (FileChannel channel = FileChannel.open(directory)) {
-                channel.force(true);
-            }
+            BackupDirectories.sync(parent);
         }
     }
 

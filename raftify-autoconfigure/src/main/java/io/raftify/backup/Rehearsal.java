@@ -2,6 +2,7 @@ package io.raftify.backup;
 
 import static io.raftify.backup.BackupProperties.invalid;
 
+import io.raftify.internal.BackupDirectories;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
@@ -59,7 +60,8 @@ final class Rehearsal {
                                 + " would stop. Remove the property here, and rehearse on another machine.");
             }
             Files.writeString(note, backup, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-            DirectoryBackupStore.sync(dataDir);
+            // The member syncs its directory again as it starts, and then tolerates no error.
+            BackupDirectories.sync(dataDir);
         }
     }
 

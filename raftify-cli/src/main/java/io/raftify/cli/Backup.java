@@ -1,7 +1,7 @@
 package io.raftify.cli;
 
 import io.raftify.engine.BackupArchive;
-import io.raftify.storage.DataDirectory;
+import io.raftify.internal.BackupDirectories;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.OwnerOnly;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class Backup implements Runnable {
             long index = new BackupArchive(partial, "The download").check();
             DurableFiles.sync(partial);
             Files.move(partial, file);
-            DataDirectory.sync(directory);
+            BackupDirectories.sync(directory);
             return index;
         } finally {
             Files.deleteIfExists(partial);
