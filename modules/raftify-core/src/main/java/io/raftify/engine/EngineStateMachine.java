@@ -15,6 +15,7 @@ import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.consensus.ReplicaTables;
+import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.TimingListener.Step;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,10 +69,13 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             Thread.currentThread().setName("raftify-" + self + "-apply");
             threadIsNamed = true;
         }
-        if (entries.done() instanceof Proposal oldest) {
-            replica.timed(Step.COMMIT, oldest.ageNanos());
-        }
+        long committedAt = System.nanoTime();
+        boolean timed = false;
         while (!closed && entries.hasNext()) {
+            if (!timed && entries.done() instanceof Proposal oldest && hasCommand(entries)) {
+                replica.timed(Step.COMMIT, oldest.ageNanos(committedAt));
+                timed = true;
+            }
             String unreadable = storedLog.readFailure();
             if (unreadable != null) {
                 entries.setErrorAndRollback(1, new Status(RaftError.EIO, "%s", unreadable));
@@ -90,6 +94,12 @@ final class EngineStateMachine extends StateMachineAdapter implements AutoClosea
             awaitCheckpoint(entries);
             entries.next();
         }
+    }
+
+    private static boolean hasCommand(Iterator entry) {
+        return ExactlyOnce.logged(
+                        entry.getIndex(), entry.getTerm(), entry.getData().duplicate())
+                .hasCommand();
     }
 
     private void awaitCheckpoint(Iterator entries) {

@@ -31,8 +31,8 @@ final class Proposal implements Closure {
         }
     }
 
-    long ageNanos() {
-        return System.nanoTime() - created;
+    long ageNanos(long now) {
+        return now - created;
     }
 
     /** Called by the thread that applies, with what the entry came to here. */

@@ -8,9 +8,9 @@ public interface TimingListener {
     enum Step {
         /** Writing a batch of entries to the local log and syncing it. */
         FSYNC,
-        /** On the leader, from accepting an entry until a quorum has it and its batch is next to be applied. One sample per batch. */
+        /** On the leader, from accepting an entry until a quorum has it and its batch is next to be applied. One sample per batch that has a command. */
         COMMIT,
-        /** Applying one entry. */
+        /** Applying one entry, except those by which members compare their states. */
         APPLY,
         /** Capturing the state for a snapshot, while commands wait. */
         SNAPSHOT_CAPTURE,

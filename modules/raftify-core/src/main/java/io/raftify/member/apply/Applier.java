@@ -56,6 +56,13 @@ public final class Applier {
     private final SnapshotSchedule schedule;
     private final TimingListener timing;
     private final AtomicLong snapshotFailures = new AtomicLong();
+
+    /** The last entry that was more than a note of the referee. */
+    private volatile long lastChange;
+
+    /** The value of {@link #coveredIndex} before that entry. */
+    private volatile long coveredBeforeChange;
+
     private volatile long snapshotIndex;
     private volatile @Nullable String snapshotFailure;
     private volatile @Nullable String restoreFailure;
@@ -144,6 +151,21 @@ public final class Applier {
     /** The last entry that the newest snapshot covers. */
     public long snapshotIndex() {
         return snapshotIndex;
+    }
+
+    /**
+     * The last entry after which the state was that of the newest snapshot. Members compare their states shortly after a command, so
+     * {@link #snapshotIndex} stays behind the applied index even if nothing is left to store.
+     */
+    public long coveredIndex() {
+        long last = appliedIndex(); // First, because a change is noted before it counts as applied.
+        long stored = snapshotIndex;
+        return Math.max(stored, stored > 0 && lastChange <= stored ? last : coveredBeforeChange);
+    }
+
+    private void changed(long index) {
+        coveredBeforeChange = coveredIndex();
+        lastChange = index;
     }
 
     /** How many snapshots could not be written since the start. */
@@ -388,6 +410,7 @@ public final class Applier {
                 throw new IOException(reason, halfway);
             }
             synchronized (this) {
+                changed(index);
                 schedule.applied(index, passedBytes);
                 passedBytes = 0;
                 loaded(index);
@@ -443,8 +466,11 @@ public final class Applier {
                     cannotApply);
             throw new Replica.MemberFailedException(reason);
         }
+        if (!state.wasOnlyNote()) {
+            changed(index);
+            timing.timed(TimingListener.Step.APPLY, System.nanoTime() - start);
+        }
         schedule.applied(index, size);
-        timing.timed(TimingListener.Step.APPLY, System.nanoTime() - start);
         return outcome;
     }
 

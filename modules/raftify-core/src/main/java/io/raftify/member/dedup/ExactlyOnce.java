@@ -45,6 +45,7 @@ public final class ExactlyOnce {
     private volatile boolean tablesInHeap = true;
     private StateTables tables = StateTables.inMemory();
     private int reportedLevel;
+    private boolean onlyNote;
 
     public ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
@@ -77,6 +78,11 @@ public final class ExactlyOnce {
         return keyed;
     }
 
+    /** Whether the last applied entry only carried a record of the referee, such as a mark or a seal. */
+    public boolean wasOnlyNote() {
+        return onlyNote;
+    }
+
     public StateMachine stateMachine() {
         return stateMachine;
     }
@@ -84,6 +90,8 @@ public final class ExactlyOnce {
     /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
+        onlyNote =
+                entry.getPriority() && !entry.hasCommand() && !entry.getNote().isEmpty();
         Referee.of(stateMachine).applying(logged(entry, index, term));
         format.apply(index, entry);
         if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
