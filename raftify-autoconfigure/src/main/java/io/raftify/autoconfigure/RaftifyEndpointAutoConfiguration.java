@@ -6,6 +6,7 @@ import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.actuate.RaftEndpointWebExtension;
 import io.raftify.actuate.RaftKeysEndpoint;
+import io.raftify.actuate.StandardJson;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HoldBack;
 import io.raftify.replication.PendingTimers;
@@ -14,6 +15,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -23,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Auto-configuration for the {@link RaftEndpoint}. */
 @AutoConfiguration(after = RaftifyAutoConfiguration.class)
@@ -77,6 +80,11 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
     RaftEndpointWebExtension raftEndpointWebExtension(RaftEndpoint endpoint, BeanStatistics statistics) {
         return new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
+    }
+
+    @Bean
+    static StandardJson raftStandardJson(ObjectProvider<JsonMapper> mapper) {
+        return new StandardJson(mapper);
     }
 
     @Bean

@@ -264,8 +264,8 @@ async function updateTable(id, link, render, whenAbsent) {
 
 // These queries can wait for a quorum or a command, so they are polled separately.
 function pollTables(links) {
-  poll(TABLE_POLL_MILLIS, () => updateTable('timers', links.rafttimers && `${links.rafttimers}?limit=1`, showTimers, 'To see timers, expose the rafttimers endpoint.'));
-  poll(TABLE_POLL_MILLIS, () => updateTable('locks', links.raftlocks, showLocks, 'To see locks, add raftify-coordination and expose the raftlocks endpoint.'));
+  poll(TABLE_POLL_MILLIS, () => updateTable('timers', links.rafttimers && `${links.rafttimers}?limit=1&json=standard`, showTimers, 'To see timers, expose the rafttimers endpoint.'));
+  poll(TABLE_POLL_MILLIS, () => updateTable('locks', links.raftlocks && `${links.raftlocks}?json=standard`, showLocks, 'To see locks, add raftify-coordination and expose the raftlocks endpoint.'));
 }
 
 function showData(data) {
