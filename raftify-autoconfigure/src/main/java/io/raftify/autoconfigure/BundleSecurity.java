@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.node.TransportSecurity;
+import io.raftify.tls.BundleKeys;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -26,8 +27,7 @@ final class BundleSecurity implements TransportSecurity {
     private record Managers(KeyManager[] keys, TrustManager[] trust) {
 
         static Managers of(SslBundle bundle) {
-            return new Managers(
-                    bundle.getManagers().getKeyManagers(), bundle.getManagers().getTrustManagers());
+            return new Managers(BundleKeys.of(bundle), bundle.getManagers().getTrustManagers());
         }
     }
 

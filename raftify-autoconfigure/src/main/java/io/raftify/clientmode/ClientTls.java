@@ -3,17 +3,14 @@ package io.raftify.clientmode;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.raftify.node.InvalidSettingException;
+import io.raftify.tls.BundleKeys;
 import io.raftify.tls.CertificateUse;
 import io.raftify.tls.CertificateWatch;
 import io.raftify.tls.Certificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.List;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
@@ -31,11 +28,10 @@ final class ClientTls {
     private static final String[] KEY_TYPES = {"EC", "RSA", "RSASSA-PSS", "EdDSA", "Ed25519"};
 
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final AdvancedTlsX509TrustManager trust =
-            AdvancedTlsX509TrustManager.newBuilder().build();
-    private volatile List<X509Certificate> inUse = List.of();
+    private final RenewableTrust trust = new RenewableTrust();
+    private volatile Certificates inUse = Certificates.NONE;
 
-    private ClientTls() throws CertificateException {}
+    private ClientTls() {}
 
     static ChannelCredentials credentials(String name, SslBundles bundles, CertificateWatch watch) {
         try {
@@ -79,9 +75,8 @@ final class ClientTls {
     /** Returns whether the bundle has a client certificate. */
     private boolean use(SslBundle bundle) throws GeneralSecurityException, IOException {
         SslManagerBundle managers = bundle.getManagers();
-        X509KeyManager key = first(X509KeyManager.class, managers.getKeyManagers());
-        trust.updateTrustCredentials(
-                first(X509TrustManager.class, managers.getTrustManagers()).getAcceptedIssuers());
+        X509KeyManager key = first(X509KeyManager.class, BundleKeys.of(bundle));
+        trust.use(first(X509TrustManager.class, managers.getTrustManagers()).getAcceptedIssuers());
         String alias = key.chooseClientAlias(KEY_TYPES, null, null);
         if (alias != null) {
             keys.updateIdentityCredentials(key.getCertificateChain(alias), key.getPrivateKey(alias));

@@ -38,7 +38,7 @@ public final class CertificateWatch implements AutoCloseable {
 
     private final Duration threshold;
     private final Clock clock;
-    private final Map<CertificateUse, Supplier<List<X509Certificate>>> sources = new ConcurrentSkipListMap<>();
+    private final Map<CertificateUse, Supplier<Certificates>> sources = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftify-certificates"));
     private List<String> logged = List.of();
@@ -57,7 +57,7 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     /** Watches whatever certificates the source returns at the time, and logs their problems at once. Call it once for each use. */
-    public void watch(CertificateUse use, Supplier<List<X509Certificate>> inUse) {
+    public void watch(CertificateUse use, Supplier<Certificates> inUse) {
         if (sources.isEmpty()) {
             var unused = timer.scheduleWithFixedDelay(this::logChanges, 1, 1, TimeUnit.MINUTES);
         }
@@ -88,7 +88,7 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     private List<X509Certificate> byExpiry(CertificateUse use) {
-        return sources.getOrDefault(use, List::of).get().stream()
+        return sources.getOrDefault(use, () -> Certificates.NONE).get().neededAt(clock.instant()).stream()
                 .sorted(Comparator.comparing(Certificates::end))
                 .toList();
     }

@@ -1,9 +1,13 @@
 package io.raftify.tls;
 
+import io.raftify.internal.SelectedKeys;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -14,37 +18,70 @@ import org.springframework.boot.ssl.SslBundle;
 /** Lists the certificates and authorities that one side of a TLS connection depends on. */
 public final class Certificates {
 
-    /** A key manager lists its aliases only by the type of key. */
-    private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA", "Ed25519", "DSA");
+    public static final Certificates NONE = new Certificates(List.of(), List.of());
 
-    private Certificates() {}
+    /** The chains of this side's keys, and the trusted authorities that have issued them. */
+    private final List<X509Certificate> own;
+
+    private final List<X509Certificate> trusted;
+
+    private Certificates(List<X509Certificate> own, List<X509Certificate> trusted) {
+        this.own = own;
+        this.trusted = trusted;
+    }
 
     /** A bundle without a trust store uses the JDK's authorities. They are omitted, because an operator does not renew them. */
-    public static List<X509Certificate> of(SslBundle bundle) {
+    public static Certificates of(SslBundle bundle) {
         boolean trustsJdk = bundle.getStores().getTrustStore() == null;
         return of(
-                bundle.getManagers().getKeyManagers(),
+                BundleKeys.of(bundle),
                 trustsJdk ? new TrustManager[0] : bundle.getManagers().getTrustManagers());
     }
 
-    /** Returns the chain of each key, and each trusted authority. */
-    public static List<X509Certificate> of(KeyManager[] keys, TrustManager[] trust) {
-        List<X509Certificate> trusted = only(X509TrustManager.class, trust)
+    /** Takes the chain of each key, and each trusted authority. */
+    public static Certificates of(KeyManager[] keys, TrustManager[] trust) {
+        List<X509Certificate> all = only(X509TrustManager.class, trust)
                 .flatMap(manager -> Arrays.stream(manager.getAcceptedIssuers()))
                 .toList();
-        return Stream.concat(
-                        only(X509KeyManager.class, keys).flatMap(Certificates::chains),
-                        trusted.stream().filter(authority -> !isRenewed(authority, trusted)))
+        List<X509Certificate> trusted =
+                all.stream().filter(authority -> !isRenewed(authority, all)).toList();
+        List<X509Certificate> own = only(X509KeyManager.class, keys)
+                .flatMap(SelectedKeys::chains)
+                .flatMap(Arrays::stream)
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (int i = 0; i < own.size(); i++) {
+            for (X509Certificate authority : trusted) {
+                if (!own.contains(authority) && hasIssued(authority, own.get(i))) {
+                    own.add(authority);
+                }
+            }
+        }
+        return new Certificates(own, trusted);
+    }
+
+    /**
+     * Trust stores keep former authorities and hold future ones. Such an authority is omitted beside a valid one, unless it has issued a
+     * certificate of this side. A peer that still depends on it reports it for that reason.
+     */
+    List<X509Certificate> neededAt(Instant now) {
+        List<X509Certificate> valid = trusted.stream()
+                .filter(authority -> !now.isBefore(begin(authority)) && !now.isAfter(end(authority)))
+                .toList();
+        return Stream.concat(own.stream(), (valid.isEmpty() ? trusted : valid).stream())
                 .distinct()
                 .toList();
     }
 
-    private static Stream<X509Certificate> chains(X509KeyManager keys) {
-        return KEY_TYPES.stream()
-                .flatMap(type -> Stream.ofNullable(keys.getServerAliases(type, null)))
-                .flatMap(Arrays::stream)
-                .flatMap(alias -> Stream.ofNullable(keys.getCertificateChain(alias)))
-                .flatMap(Arrays::stream);
+    private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
     }
 
     /** A later certificate with the same name and key verifies everything that the earlier one did. */

@@ -99,8 +99,11 @@ class SecuredClientTests {
         TestAuthority ours = new TestAuthority(directory, "ours");
         TestAuthority other = new TestAuthority(directory, "other");
         bundle("server", ours.keyOf("CN=server", "san=ip:127.0.0.1"), ours.trust());
-        bundle("client", ours.keyOf("CN=client"), ours.trust());
-        bundle("foreign", other.keyOf("CN=client"), ours.trust());
+        KeyStore trusted = ours.keyOf("CN=client");
+        KeyStore foreign = other.keyOf("CN=client");
+        bundle("client", trusted, ours.trust());
+        bundle("foreign", foreign, ours.trust());
+        bundle("shared", TestAuthority.merge(Map.of("a", foreign, "b", trusted, "c", foreign)), ours.trust());
         member = start(Shop.class);
     }
 
@@ -139,6 +142,14 @@ class SecuredClientTests {
                             .count())
                     .isOne();
             assertThat(meters.find("raftify.state.size").meters()).isEmpty();
+        }
+    }
+
+    @Test
+    void clientPresentsTheKeyOfItsAlias() {
+        try (ConfigurableApplicationContext client =
+                client(DocumentedService.class, "shared", "--spring.ssl.bundle.jks.shared.key.alias=b")) {
+            assertThat(client.getBean(Stock.class).add("cap", 1)).isOne();
         }
     }
 

@@ -147,6 +147,29 @@ class CertificateExpiryTests {
     }
 
     @Test
+    void expiredAuthorityIsReportedOnlyIfItIsNeeded() throws Exception {
+        // It has the name of its successor, but another key.
+        TestAuthority former =
+                new TestAuthority(Files.createDirectory(directory.resolve("former")), "members", "-400d", 365);
+        KeyStore both = authority.trust();
+        both.setCertificateEntry("former", former.trust().getCertificate("ca"));
+        try (ConfigurableApplicationContext member = start(pkcs12(fresh, both), PEER)) {
+            assertThat(warning(member)).isNull();
+            assertThat(daysLeft(member, "peer")).isBetween(363.9, 364.0);
+        }
+
+        char[] password = TestAuthority.PASSWORD.toCharArray();
+        KeyStore issued = former.keyValidFrom("CN=n1", "-1d", 365);
+        Certificate[] withoutAuthority = {issued.getCertificate("member")};
+        issued.setKeyEntry("member", issued.getKey("member", password), password, withoutAuthority);
+        for (List<String> bundle : List.of(pkcs12(issued, both), pkcs12(fresh, former.trust()))) {
+            try (ConfigurableApplicationContext member = start(bundle, PEER)) {
+                assertThat(warning(member)).contains("The authority 'CN=members'", "expired at");
+            }
+        }
+    }
+
+    @Test
     void shortLivedCertificateDoesNotCountWhileItIsYoung() throws Exception {
         List<String> bundle = pkcs12(authority.keyValidFrom("CN=n1", "-1H", 1), authority.trust());
         try (ConfigurableApplicationContext member = start(bundle, PEER)) {
@@ -204,7 +227,8 @@ class CertificateExpiryTests {
 
     @Test
     void authoritiesOfTheJdkAreOmitted() {
-        assertThat(Certificates.of(SslBundle.of(SslStoreBundle.NONE))).isEmpty();
+        assertThat(Certificates.of(SslBundle.of(SslStoreBundle.NONE)).neededAt(Instant.now()))
+                .isEmpty();
     }
 
     private static @Nullable String warning(ConfigurableApplicationContext member) {

@@ -2,7 +2,6 @@ package io.raftify.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
-import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
@@ -85,7 +84,7 @@ final class Connection {
         this.address = address;
         this.listed = listed;
         this.members = members;
-        ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(address, credentials)
+        ManagedChannelBuilder<?> builder = ChannelBuilders.forAddress(address, credentials)
                 .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
                 .defaultServiceConfig(ClientOptions.isPreview4() ? null : ANY_ADDRESS)
                 .intercept(new Greetings(this, members.cluster()));

@@ -288,7 +288,10 @@ final class Members {
                 try {
                     kept.add(new Connection(address, false, this, credentials, customizer));
                 } catch (IllegalArgumentException invalidAuthority) {
-                    // gRPC accepts fewer host names than members do.
+                    log.log(
+                            System.Logger.Level.DEBUG,
+                            "The advertised address " + address + " is not used",
+                            invalidAuthority);
                 }
             }
         }

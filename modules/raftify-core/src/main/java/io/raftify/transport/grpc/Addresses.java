@@ -5,6 +5,8 @@ import io.raftify.node.NodeStartException.Reason;
 import io.raftify.node.RaftNodeSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +44,9 @@ final class Addresses {
         InetAddress[] found;
         try {
             found = lookup.lookUp(host);
+            if (!isValidInUri(host)) {
+                found = withoutNames(found);
+            }
         } catch (UnknownHostException e) {
             throw DialFailure.unreachable("the name " + host + " cannot be looked up");
         }
@@ -51,6 +56,23 @@ final class Addresses {
                     + found[0].getHostAddress() + "; " + REMEDY);
         }
         return permitted;
+    }
+
+    /** gRPC puts the name of an address into a URI, which rejects names such as {@code shop_app_1}. */
+    private static boolean isValidInUri(String host) {
+        try {
+            return new URI(null, host, null, null).getHost() != null;
+        } catch (URISyntaxException invalid) {
+            return false;
+        }
+    }
+
+    private static InetAddress[] withoutNames(InetAddress[] named) throws UnknownHostException {
+        InetAddress[] bare = new InetAddress[named.length];
+        for (int i = 0; i < named.length; i++) {
+            bare[i] = InetAddress.getByName(named[i].getHostAddress());
+        }
+        return bare;
     }
 
     /** The address that was asked for; without security only a loopback address. */

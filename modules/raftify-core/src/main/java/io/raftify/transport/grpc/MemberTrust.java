@@ -6,6 +6,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -38,6 +39,14 @@ final class MemberTrust extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             throw untrusted(chain, e);
         }
+    }
+
+    /** The JDK applies {@code jdk.tls.disabledAlgorithms} to a chain only if it gets the engine. */
+    private static SSLEngine withoutHostCheck(SSLEngine engine) {
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(""); // The JDK ignores null.
+        engine.setSSLParameters(parameters);
+        return engine;
     }
 
     private UntrustedException untrusted(X509Certificate[] chain, CertificateException e) {
@@ -74,13 +83,29 @@ final class MemberTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        checkClientTrusted(chain, authType);
+        if (!(authority instanceof X509ExtendedTrustManager extended)) {
+            checkClientTrusted(chain, authType);
+            return;
+        }
+        try {
+            extended.checkClientTrusted(chain, authType, withoutHostCheck(engine));
+        } catch (CertificateException e) {
+            throw untrusted(chain, e);
+        }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        checkServerTrusted(chain, authType);
+        if (!(authority instanceof X509ExtendedTrustManager extended)) {
+            checkServerTrusted(chain, authType);
+            return;
+        }
+        try {
+            extended.checkServerTrusted(chain, authType, withoutHostCheck(engine));
+        } catch (CertificateException e) {
+            throw untrusted(chain, e);
+        }
     }
 
     @Override

@@ -12,13 +12,13 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.raftify.internal.SelectedKeys;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.node.TransportSecurity;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
 final class MutualTls {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcMemberTransport.class);
-
-    /** Key managers give their aliases by kind of key only. */
-    private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA", "Ed25519", "DSA");
 
     private final String nodeId;
     private final TransportSecurity security;
@@ -123,7 +120,8 @@ final class MutualTls {
     }
 
     private X509KeyManager keys() throws GeneralSecurityException {
-        return first(X509KeyManager.class, security.keyManagers(), "private key and certificate");
+        X509KeyManager all = first(X509KeyManager.class, security.keyManagers(), "private key and certificate");
+        return SelectedKeys.of(all, certificate -> new NodeCertificate(certificate).isFor(nodeId));
     }
 
     private X509TrustManager trust() throws GeneralSecurityException {
@@ -154,17 +152,9 @@ final class MutualTls {
     }
 
     private void checkOwnCertificate() throws GeneralSecurityException {
-        X509KeyManager keys = keys();
-        List<NodeCertificate> certificates = new ArrayList<>();
-        for (String keyType : KEY_TYPES) {
-            String[] aliases = keys.getServerAliases(keyType, null);
-            for (String alias : aliases == null ? new String[0] : aliases) {
-                X509Certificate[] chain = keys.getCertificateChain(alias);
-                if (chain != null && chain.length > 0) {
-                    certificates.add(new NodeCertificate(chain[0]));
-                }
-            }
-        }
+        List<NodeCertificate> certificates = SelectedKeys.chains(keys())
+                .map(chain -> new NodeCertificate(chain[0]))
+                .toList();
         if (certificates.isEmpty()) {
             throw new GeneralSecurityException(
                     "there is no private key with a certificate; add one to the SSL bundle of"

@@ -178,15 +178,28 @@ final class PeerLink {
             TransportThreads.run(loop, () -> open(chosen, credentials));
         } catch (DialFailure failure) {
             TransportThreads.run(loop, () -> notReached(failure));
+        } catch (RuntimeException failure) {
+            TransportThreads.run(loop, () -> notDialled(failure));
         }
     }
 
     private void open(InetSocketAddress chosen, ChannelCredentials credentials) {
-        if (!closed) {
-            stream = new OutgoingStream(member, peer, chosen, credentials, loop, this);
-            // may end at once
-            stream.open();
+        if (closed) {
+            return;
         }
+        try {
+            stream = new OutgoingStream(member, peer, chosen, credentials, loop, this);
+        } catch (RuntimeException failure) {
+            notDialled(failure);
+            return;
+        }
+        // may end at once
+        stream.open();
+    }
+
+    private void notDialled(RuntimeException failure) {
+        log.debug("{} could not dial {} at {}", member.nodeId(), peer, address, failure);
+        notReached(DialFailure.refused("no connection can be set up (" + failure + "); check the address"));
     }
 
     /** The peer has answered, and is the right one. */

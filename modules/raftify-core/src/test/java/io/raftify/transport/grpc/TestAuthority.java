@@ -12,7 +12,9 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
@@ -31,8 +33,14 @@ public final class TestAuthority {
 
     /** Takes the start of the validity relative to now, such as {@code -10d}, and its length. */
     public TestAuthority(Path directory, String name, String start, int days) throws Exception {
+        this(directory, name, start, days, "EC");
+    }
+
+    TestAuthority(Path directory, String name, String start, int days, String keyAlgorithm) throws Exception {
         this.store = directory.resolve(name + ".p12");
         keytool(
+                "-keyalg",
+                keyAlgorithm,
                 "-alias",
                 "ca",
                 "-dname",
@@ -63,6 +71,27 @@ public final class TestAuthority {
     /** Key and certificate of this authority, but trust in another one. */
     TransportSecurity memberTrusting(TestAuthority trusted, String subject) throws Exception {
         return security(keyOf(subject), trusted);
+    }
+
+    /** The keys of several members in one store, and trust in this authority. */
+    TransportSecurity members(String... nodeIds) throws Exception {
+        Map<String, KeyStore> keys = new HashMap<>();
+        for (String nodeId : nodeIds) {
+            keys.put(nodeId, keyOf("CN=" + nodeId));
+        }
+        return security(merge(keys), this);
+    }
+
+    /** Puts the keys from {@link #keyOf} into one store, each under its alias. */
+    public static KeyStore merge(Map<String, KeyStore> keys) throws GeneralSecurityException, IOException {
+        KeyStore merged = empty();
+        char[] password = PASSWORD.toCharArray();
+        for (Map.Entry<String, KeyStore> each : keys.entrySet()) {
+            KeyStore key = each.getValue();
+            merged.setKeyEntry(
+                    each.getKey(), key.getKey("member", password), password, key.getCertificateChain("member"));
+        }
+        return merged;
     }
 
     /** Trust without a key. */
