@@ -21,6 +21,8 @@ final class ArgumentTypes {
     private static final Pattern DURATION_PART =
             Pattern.compile("\\G(\\d{1,9})\\h*(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:ours?)?|d(?:ays?)?)\\h*");
 
+    private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[.+])(?::(\\d{1,5})?)?");
+
     /** A century. Deadlines are computed in nanoseconds, which overflow after 292 years. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -63,13 +65,18 @@ final class ArgumentTypes {
     /** Returns host and port, without any credentials. */
     static String requireAddress(String option, URI url) {
         String address = Objects.toString(url.getAuthority(), "").replaceFirst(".*@", "");
-        if (!address.matches("([\\w.-]+|\\[.+])(:\\d{0,5})?") || url.getPort() == 0 || url.getPort() > 65_535) {
+        Matcher parts = ADDRESS.matcher(address);
+        if (!parts.matches() || (parts.group(2) != null && !isPort(Integer.parseInt(parts.group(2))))) {
             throw new Failure(
                     CommandLine.ExitCode.USAGE,
                     option + " needs the address of one member, but has '" + address
                             + "'. Use HOST:PORT or a URL, with an IPv6 address in brackets.");
         }
         return address;
+    }
+
+    private static boolean isPort(int number) {
+        return number >= 1 && number <= 65_535;
     }
 
     /** Shells do not expand the tilde in {@code --ca=~/file} or in quotes. A file under the literal name takes precedence. */

@@ -85,7 +85,7 @@ final class Call extends Subcommand {
         Path authority = cli.authority();
         TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
         if (authority != null) {
-            tls.trustManager(Member.trustManagers(authority));
+            tls.trustManager(HttpTarget.trusting(authority));
         }
         ChannelCredentials channel = String.valueOf(service.getScheme()).matches("(?i)https|grpcs")
                 ? tls.build()

@@ -2,30 +2,23 @@ package io.raftify.cli;
 
 import io.raftify.storage.table.ProgressLog;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -44,10 +37,13 @@ final class Member {
 
     private static final int LONGEST_EXCERPT = 1_000;
 
+    /** Asks for JSON that does not depend on the application's Jackson settings. Earlier releases ignore it. */
+    private static final String STANDARD_JSON = "json=standard";
+
     private final String endpointId;
     private final URI endpoint;
     private final @Nullable String authorization;
-    private final HttpClient http;
+    private final HttpTarget http;
 
     /**
      * @param at where its actuator is; {@code /actuator} if it names no path
@@ -61,11 +57,7 @@ final class Member {
         this.endpointId = "raft";
         this.endpoint = at.resolve((path.isEmpty() ? "/actuator" : path) + "/raft");
         this.authorization = authorization;
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        if (authority != null) {
-            builder.sslContext(trusting(authority));
-        }
-        this.http = builder.build();
+        this.http = HttpTarget.of(at, authority);
     }
 
     private Member(Member other, String endpointId) {
@@ -80,35 +72,9 @@ final class Member {
         return new Member(this, id);
     }
 
-    private static SSLContext trusting(Path authority) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trustManagers(authority), null);
-            return context;
-        } catch (GeneralSecurityException unavailable) {
-            throw new Failure(Failure.NO_ANSWER, "TLS is not available: " + unavailable);
-        }
-    }
-
-    static TrustManager[] trustManagers(Path authority) {
-        try (InputStream pem = Files.newInputStream(authority)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                trusted.setCertificateEntry("authority " + trusted.size(), certificate);
-            }
-            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            managers.init(trusted);
-            return managers.getTrustManagers();
-        } catch (IOException | GeneralSecurityException unusable) {
-            throw new Failure(Failure.NO_ANSWER, "The certificates in " + authority + " cannot be used: " + unusable);
-        }
-    }
-
     /** @param view what of the endpoint, with a slash before it; empty for all */
     JsonNode get(String view) {
-        JsonNode answer = send(HttpRequest.newBuilder(URI.create(endpoint + view)));
+        JsonNode answer = read(exchange(request(view)));
         if (endpointId.equals("raft") && view.isEmpty() && !answer.has("nodeId")) {
             throw notAMember(answer.toString());
         }
@@ -116,19 +82,46 @@ final class Member {
     }
 
     JsonNode post(String action, Map<String, ?> arguments) {
-        return send(HttpRequest.newBuilder(URI.create(endpoint + "/" + action))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(arguments))));
+        HttpResponse<String> response =
+                post("/" + action, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(arguments)));
+        if (mayNotHaveReadBody(response) && StandardCharsets.UTF_8.newEncoder().canEncode(arguments.toString())) {
+            // Only as a fallback, because access logs record a query, and arguments can be application data.
+            String query = arguments.entrySet().stream()
+                    .map(each -> each.getKey() + "="
+                            + URLEncoder.encode(String.valueOf(each.getValue()), StandardCharsets.UTF_8))
+                    .collect(Collectors.joining("&"));
+            response = post("/" + action + (query.isEmpty() ? "" : "?" + query), HttpRequest.BodyPublishers.noBody());
+        }
+        return read(response);
+    }
+
+    private HttpResponse<String> post(String view, HttpRequest.BodyPublisher body) {
+        return exchange(request(view).header("Content-Type", "application/json").POST(body));
+    }
+
+    /**
+     * The application's mapper reads the body, and rejects it if it expects a root name or type ids. An endpoint's own rejection is
+     * standard JSON, which is sent as plain text.
+     */
+    private static boolean mayNotHaveReadBody(HttpResponse<String> response) {
+        return response.statusCode() == 400
+                && !response.headers().firstValue("Content-Type").orElse("").startsWith("text/plain");
+    }
+
+    private HttpRequest.Builder request(String view) {
+        return http.request(endpoint.getRawPath() + view + (view.contains("?") ? "&" : "?") + STANDARD_JSON);
     }
 
     /** Writes a backup into an existing file. Gives up when no data arrives within the timeout. */
     void downloadBackup(boolean stale, Path file, Duration timeout) throws IOException {
-        URI uri = URI.create(endpoint + "backup" + (stale ? "?stale=true" : ""));
-        CompletableFuture<HttpResponse<String>> download = http.sendAsync(
-                authorized(HttpRequest.newBuilder(uri)),
-                head -> head.statusCode() == 200
-                        ? BodySubscribers.mapping(BodySubscribers.ofFile(file), written -> "")
-                        : BodySubscribers.ofString(StandardCharsets.UTF_8));
+        String path = endpoint.getRawPath() + "backup" + (stale ? "?stale=true" : "");
+        URI uri = endpoint.resolve(path);
+        CompletableFuture<HttpResponse<String>> download = http.client()
+                .sendAsync(
+                        authorized(http.request(path)),
+                        head -> head.statusCode() == 200
+                                ? BodySubscribers.mapping(BodySubscribers.ofFile(file), written -> "")
+                                : BodySubscribers.ofString(StandardCharsets.UTF_8));
         try {
             HttpResponse<String> response = whileGrowing(download, file, timeout);
             if (response.statusCode() != 200) {
@@ -176,7 +169,7 @@ final class Member {
     /** Asynchronous, because the timeout of a request does not cover the body of the answer. */
     private HttpResponse<String> exchange(HttpRequest.Builder request) {
         CompletableFuture<HttpResponse<String>> answer =
-                http.sendAsync(authorized(request), HttpResponse.BodyHandlers.ofString());
+                http.client().sendAsync(authorized(request), HttpResponse.BodyHandlers.ofString());
         try {
             return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException unreachable) {
@@ -203,8 +196,7 @@ final class Member {
                         + "\nCheck that the member runs, and that --at has the scheme and HTTP port of its actuator, not its Raft port.");
     }
 
-    private JsonNode send(HttpRequest.Builder request) {
-        HttpResponse<String> response = exchange(request);
+    private JsonNode read(HttpResponse<String> response) {
         return switch (response.statusCode()) {
             case 200 -> parse(response.body());
             case 400, 409 -> throw new Failure(Failure.REFUSED, reason(response));
@@ -219,11 +211,12 @@ final class Member {
 
     private String explain(HttpResponse<String> response, String endpointId, String access) {
         String detail = detail(response);
-        String answered = response.uri() + " answered " + response.statusCode() + ": ";
+        URI asked = endpoint.resolve(response.uri().getRawPath());
+        String answered = asked + " answered " + response.statusCode() + ": ";
         return switch (response.statusCode()) {
             case 302, 401, 403 -> answered + (detail.contains("raftify.security") ? detail : denial(response));
             case 404, 405 ->
-                "There is no such operation at " + response.uri()
+                "There is no such operation at " + asked
                         + ". Expose the endpoint (management.endpoints.web.exposure.include=" + endpointId
                         + ") and open it (management.endpoint." + endpointId + ".access=" + access + ")"
                         + (endpointId.equals("raftlocks")
@@ -237,7 +230,7 @@ final class Member {
     /** Spring Security reports a missing CSRF token like a failed login. A GET needs no token, and so tells them apart. */
     private String denial(HttpResponse<String> response) {
         boolean post = response.request().method().equals("POST");
-        int status = (post ? exchange(HttpRequest.newBuilder(endpoint)) : response).statusCode();
+        int status = (post ? exchange(request("")) : response).statusCode();
         if (status == 200) {
             return "reading is allowed, but this POST is not. The usual cause is Spring Security's CSRF protection: disable it"
                     + " in a filter chain for the raft endpoint. Otherwise use --user or --token with permission to write.";

@@ -136,7 +136,13 @@ public final class Raftify {
     Member member() {
         String authorization = authorization();
         return new Member(
-                at(), authorization != null ? authorization : Credentials.header(null, at.getUserInfo()), authority);
+                at(), authorization != null ? authorization : Credentials.header(null, userInfo()), authority);
+    }
+
+    /** {@link URI#getUserInfo} is null if the host has an underscore. */
+    private @Nullable String userInfo() {
+        int end = at.getAuthority().lastIndexOf('@');
+        return end < 0 ? null : at.getAuthority().substring(0, end);
     }
 
     /** The URL of the actuator, without credentials. */
@@ -147,12 +153,7 @@ public final class Raftify {
             throw new Failure(
                     CommandLine.ExitCode.USAGE, option + " must use http or https, not " + at.getScheme() + ".");
         }
-        if (at.getHost() == null) {
-            throw new Failure(
-                    CommandLine.ExitCode.USAGE,
-                    option + " has '" + address
-                            + "', which is not a valid host name. Use one without underscores, or the IP address.");
-        }
+
         return URI.create(at.getScheme() + "://" + address + at.getRawPath());
     }
 
