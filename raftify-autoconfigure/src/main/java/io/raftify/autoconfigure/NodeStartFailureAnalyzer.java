@@ -31,7 +31,8 @@ final class NodeStartFailureAnalyzer extends AbstractFailureAnalyzer<NodeStartEx
                 "'raftify.cluster.peers." + nodeId + "' (now '" + typed("raftify.cluster.peers." + nodeId) + "')";
         return switch (reason) {
             case DIRECTORY_UNWRITABLE ->
-                "Set " + dataDir + " to a directory that this process may create and write, or give it the right to.";
+                "Give this process the right to read and write " + dataDir
+                        + ". If the member has no data yet, you can also choose a directory that this process may create and write.";
             case DIRECTORY_IN_USE ->
                 "Stop the other process, or set " + dataDir
                         + " to a directory of this member's own; members must not share one.";

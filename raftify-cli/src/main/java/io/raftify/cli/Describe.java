@@ -10,6 +10,7 @@ import io.raftify.node.RaftException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -50,14 +51,15 @@ final class Describe {
         try {
             return JSON.valueToTree(look.into(new MemberFiles(directory)));
         } catch (RaftException | UnsupportedEntryException refused) {
-            throw new Failure(Failure.REFUSED, String.valueOf(refused.getMessage()));
+            throw new Failure(Failure.REFUSED, String.valueOf(refused.getMessage())).unlessDenied(directory);
         } catch (NoSuchFileException missing) {
             throw new Failure(
-                    Failure.NO_ANSWER,
-                    directory + " is not a complete data directory: " + missing.getFile()
-                            + " is missing. Check the path against the member's raftify.data-dir.");
-        } catch (IOException unreadable) {
-            throw new Failure(Failure.NO_ANSWER, directory + " cannot be read: " + unreadable);
+                            Failure.NO_ANSWER,
+                            directory + " is not a complete data directory: " + missing.getFile()
+                                    + " is missing. Check the path against the member's raftify.data-dir.")
+                    .unlessDenied(directory);
+        } catch (IOException | UncheckedIOException unreadable) {
+            throw new Failure(Failure.NO_ANSWER, directory + " cannot be read: " + unreadable).unlessDenied(directory);
         }
     }
 

@@ -5,6 +5,7 @@ import io.raftify.cli.dump.OutputException;
 import io.raftify.cli.dump.Report;
 import io.raftify.cli.dump.Selection;
 import io.raftify.cli.dump.StateDump;
+import io.raftify.internal.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class Dump extends Subcommand {
         try {
             StateDump.run(source, report);
         } catch (DumpException rejected) {
-            throw new Failure(Failure.REFUSED, String.valueOf(rejected.getMessage()));
+            throw new Failure(Failure.REFUSED, String.valueOf(rejected.getMessage())).unlessDenied(source);
         } catch (OutputException failed) {
             if (!failed.isClosedPipe()) {
                 throw new Failure(
@@ -60,10 +61,16 @@ final class Dump extends Subcommand {
             }
         } catch (IOException failed) {
             throw new Failure(
-                    Failure.NO_ANSWER,
-                    "The dump of " + source + " is incomplete: " + failed
-                            + ". Check the permissions, and the free space in " + System.getProperty("java.io.tmpdir")
-                            + ". If the disk is failing, dump a copy.");
+                            Failure.NO_ANSWER,
+                            "The dump of " + source + " is incomplete: " + failed
+                                    + ". Check the permissions, and the free space in "
+                                    + System.getProperty("java.io.tmpdir")
+                                    + ". If the disk is failing, dump a copy.")
+                    .unlessDenied(source);
+        }
+        String denied = FileAccess.deniedToReader(source);
+        if (denied != null) {
+            cli.err().println(denied);
         }
         if (report.hasGaps()) {
             exitWith(Failure.REFUSED);

@@ -1,5 +1,8 @@
 package io.raftify.cli;
 
+import io.raftify.internal.FileAccess;
+import java.nio.file.Path;
+
 /** Something was not done; the message says why, and the exit code what kind of reason it is. */
 final class Failure extends RuntimeException {
 
@@ -30,6 +33,12 @@ final class Failure extends RuntimeException {
     /** The parameter {@code index} with which the next request continues this one; 0 if it needs none. */
     long index() {
         return index;
+    }
+
+    /** Replaces this failure if the files that the command reads are not accessible, because that can look like damage. */
+    Failure unlessDenied(Path source) {
+        String denied = FileAccess.deniedToReader(source);
+        return denied == null ? this : new Failure(NO_ANSWER, denied);
     }
 
     int exitCode() {

@@ -70,12 +70,13 @@ final class Migrate implements Runnable {
             result = new Migration(provider, new Progress(raftify.err()::println, PROGRESS_INTERVAL))
                     .run(oldDirectory, this::open, newDirectory);
         } catch (MigrationException | RaftException rejected) {
-            throw new Failure(Failure.REFUSED, "Not migrated. " + rejected.getMessage());
+            throw new Failure(Failure.REFUSED, "Not migrated. " + rejected.getMessage()).unlessDenied(oldDirectory);
         } catch (IOException | UncheckedIOException failed) {
             throw new Failure(
-                    Failure.NO_ANSWER,
-                    "Migration failed: " + failed + "\n" + oldDirectory
-                            + " is unchanged. Check permissions and disk space, then run the same command again.");
+                            Failure.NO_ANSWER,
+                            "Migration failed: " + failed + "\n" + oldDirectory
+                                    + " is unchanged. Check permissions and disk space, then run the same command again.")
+                    .unlessDenied(oldDirectory);
         }
         boolean legacy = StoredType.isLegacy(oldDirectory);
         if (legacy && !customStateMachine) {

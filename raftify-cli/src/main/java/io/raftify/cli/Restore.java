@@ -2,6 +2,7 @@ package io.raftify.cli;
 
 import io.raftify.engine.BackupArchive;
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,9 @@ final class Restore extends Subcommand {
                     .println("Restored the state up to entry " + index + " in " + directory
                             + ". Restore no other member.");
         } catch (IOException failed) {
-            throw new Failure(Failure.REFUSED, file + " was not restored in " + directory + ": " + failed);
+            throw new Failure(
+                    Failure.REFUSED,
+                    file + " was not restored in " + directory + ": " + FileAccess.explain(file, failed.toString()));
         }
         cli.out().println("Next: stop all old members, start this one, run 'raftify recover', and add empty members.");
         cli.out().flush();

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.consensus.Membership;
 import io.raftify.member.dedup.ExactlyOnce;
@@ -23,6 +24,7 @@ import io.raftify.storage.StoredType;
 import io.raftify.storage.TermAndVote;
 import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -241,12 +243,36 @@ public record MemberFiles(Path dataDir) {
 
     /** Reads everything, one entry after the other. What is damaged, and what to do; empty if nothing is. */
     public List<String> damage() throws IOException {
+        List<String> damage;
+        try {
+            damage = scan();
+        } catch (IOException | UncheckedIOException failed) {
+            requireAccess(failed);
+            throw failed;
+        }
+        if (!damage.isEmpty()) {
+            requireAccess(null);
+        }
+        return damage;
+    }
+
+    private void requireAccess(@Nullable Exception cause) throws IOException {
+        String denied = FileAccess.deniedToReader(dataDir);
+        if (denied != null) {
+            throw new IOException(denied, cause);
+        }
+    }
+
+    private List<String> scan() throws IOException {
         List<String> damage = new ArrayList<>();
         long first = 1;
         try (StoreReader log = store()) {
             first = log.bounds().first();
             UnpackedBackup.requireUnmixed(dataDir, first, log.bounds().last());
         } catch (NodeStartException found) {
+            if (found.reason() == NodeStartException.Reason.DIRECTORY_UNWRITABLE) {
+                throw new IOException(found.getMessage(), found);
+            }
             damage.add(String.valueOf(found.getMessage()));
         } catch (NoSuchFileException none) {
             // A backup has no log.

@@ -2,6 +2,7 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
@@ -45,6 +46,8 @@ final class UnpackedBackup {
                 SnapshotFile.verify(newest.resolve(DataLayout.SNAPSHOT_STATE));
                 SnapshotTables.verifyFile(newest.resolve(DataLayout.SNAPSHOT_STATE));
             } catch (IOException damaged) {
+                FileAccess.rethrowUnlessDamage(damaged);
+
                 throw new NodeStartException(
                         NodeStartException.Reason.CORRUPT,
                         "The backup in " + dataDir + " is incomplete or damaged (" + damaged + ")." + RESTORE,

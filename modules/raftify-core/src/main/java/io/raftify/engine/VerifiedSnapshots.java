@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.node.NodeStartException;
@@ -154,7 +155,7 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
     }
 
     /** Whether it is of the entries that it says. */
-    static void verify(Path snapshot) {
+    static void verify(Path snapshot) throws IOException {
         try {
             SnapshotChecksum.verify(snapshot);
             if (!SnapshotTables.exist(snapshot.resolve(DataLayout.SNAPSHOT_STATE))
@@ -162,16 +163,18 @@ final class VerifiedSnapshots extends LocalSnapshotStorage {
                 throw new IOException("its file '" + DataLayout.SNAPSHOT_TABLES + "' is missing");
             }
         } catch (IOException damaged) {
+            FileAccess.rethrowUnlessDamage(damaged);
             throw damaged("The snapshot in " + snapshot + " is damaged: " + damaged.getMessage() + ".", damaged);
         }
     }
 
     /** Whether its state is whole, which a member finds out when it restores it. */
-    static void verifyState(Path snapshot) {
+    static void verifyState(Path snapshot) throws IOException {
         try {
             SnapshotFile.verify(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
             SnapshotTables.verifyFile(snapshot.resolve(DataLayout.SNAPSHOT_STATE));
         } catch (IOException damaged) {
+            FileAccess.rethrowUnlessDamage(damaged);
             throw damaged(
                     damaged instanceof NoSuchFileException
                             ? "The snapshot in " + snapshot

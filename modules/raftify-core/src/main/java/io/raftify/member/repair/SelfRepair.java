@@ -109,7 +109,7 @@ public final class SelfRepair {
         runs.serveTrust(trustCalls);
 
         try {
-            runs.start();
+            StartupAccess.check(dataDir, runs::start);
         } catch (NodeStartException rejected) {
             if (!isRepairable(rejected)) {
                 throw rejected;
@@ -304,7 +304,7 @@ public final class SelfRepair {
         RunningMember member = runs.running();
         if (member != null) {
             String divergence = member.divergence();
-            if (divergence == null || member.status().snapshotIndex() >= snapshot.index()) {
+            if (divergence == null || member.storedSnapshotIndex() >= snapshot.index()) {
                 // The leader has sent a snapshot meanwhile.
                 try {
                     evidence.clearIncoming();

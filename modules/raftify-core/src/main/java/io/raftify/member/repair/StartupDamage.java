@@ -1,12 +1,12 @@
 package io.raftify.member.repair;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.node.NodeStartException;
 import io.raftify.storage.DurableFiles;
 import io.raftify.storage.table.SnapshotTables;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 
 /** Tells damaged files from the other causes of a rejected start, which a repair would not fix. */
@@ -15,8 +15,7 @@ final class StartupDamage {
     private StartupDamage() {}
 
     static boolean caused(NodeStartException rejected, Path dataDir) throws IOException {
-        if (DurableFiles.exists(dataDir.resolve(DataLayout.RESTORED_NOTE))
-                || rejected.getCause() instanceof AccessDeniedException) {
+        if (DurableFiles.exists(dataDir.resolve(DataLayout.RESTORED_NOTE))) {
             return false;
         }
         return switch (rejected.reason()) {
@@ -36,9 +35,9 @@ final class StartupDamage {
             // An unknown version is damage too: later formats name their level inside the checksummed content.
             SnapshotFile.verify(state);
             return SnapshotTables.areDamaged(state);
-        } catch (AccessDeniedException wrongOwner) {
-            return false;
         } catch (IOException damaged) {
+            FileAccess.rethrowUnlessDamage(damaged);
+
             return true;
         }
     }

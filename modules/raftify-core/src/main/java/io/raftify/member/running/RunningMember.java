@@ -218,6 +218,9 @@ public final class RunningMember implements Replica, PeerRules {
 
     /** Names the cause that this member knows of, and the engine does not. */
     private NodeStartException moreExact(NodeStartException notStarted) {
+        if (notStarted.reason() == NodeStartException.Reason.DIRECTORY_UNWRITABLE) {
+            return notStarted;
+        }
         String restoreFailure = applier.restoreFailure();
         if (restoreFailure != null) {
             return new NodeStartException(NodeStartException.Reason.STATE_NOT_RESTORED, restoreFailure);
@@ -464,6 +467,11 @@ public final class RunningMember implements Replica, PeerRules {
             DiskIdentity identity,
             Consensus consensus,
             ReplicaTables tables) {}
+
+    /** The index under which the newest snapshot is stored. The status may show a later one. */
+    public long storedSnapshotIndex() {
+        return applier.snapshotIndex();
+    }
 
     public Proposals proposals() {
         return calls.proposals();
