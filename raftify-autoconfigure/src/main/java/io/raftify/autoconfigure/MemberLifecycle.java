@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.actuate.Readiness;
+import io.raftify.internal.StartupWait;
 import io.raftify.leadership.LeaderChanged;
 import io.raftify.leadership.MembersChanged;
 import io.raftify.node.NodeStatus;
@@ -145,7 +146,7 @@ final class MemberLifecycle
         Readiness readiness = Readiness.of(status);
         while (!readiness.ready() && status.failure() == null && status.parked() == null) {
             long now = System.nanoTime();
-            if (now - begin >= START_WAIT.toNanos() || Thread.currentThread().isInterrupted()) {
+            if (now - begin >= START_WAIT.toNanos()) {
                 log.warn(
                         "The application goes on starting without its member {} being ready after {} s: {}. Its"
                                 + " readiness stays down until it is",
@@ -158,7 +159,10 @@ final class MemberLifecycle
                 log.info("Waiting for member {} to be ready: {}", settings.nodeId(), readiness.reason());
                 told = now;
             }
-            LockSupport.parkNanos(LOOK_EVERY.toNanos());
+            if (!StartupWait.optional(() -> false, LOOK_EVERY)) {
+                log.info("The application is shutting down, and no longer waits for member {}", settings.nodeId());
+                return;
+            }
             status = node.status();
             readiness = Readiness.of(status);
         }

@@ -1,6 +1,8 @@
 package io.raftify.backup;
 
 import io.raftify.actuate.BackupMetrics;
+import io.raftify.internal.FileAccess;
+import io.raftify.internal.StartupWait;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import java.io.IOException;
@@ -71,6 +73,13 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
         }
     }
 
+    /** Explains an I/O error of {@link #start}. */
+    String whyInaccessible() {
+        Path dataDir = settings.dataDir();
+        String denied = dataDir == null ? null : FileAccess.deniedToMember(dataDir);
+        return denied != null ? denied : "The data directory is not accessible. Check its permissions";
+    }
+
     /** Logs a warning that follows from the settings, and shows it in the status. */
     private static void warn(RaftNode node, String name, String warning) {
         log.warn("{}", warning);
@@ -84,6 +93,10 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     }
 
     private void download(String name, OutputStream out) {
+        StartupWait.run("raftify-restore", () -> read(name, out));
+    }
+
+    private void read(String name, OutputStream out) {
         try {
             try {
                 store.read(name, out);

@@ -41,8 +41,7 @@ public final class RaftifyBackupAutoConfiguration {
                 try {
                     configured.start();
                 } catch (IOException failed) {
-                    throw new UncheckedIOException(
-                            "The data directory is not accessible. Check its permissions", failed);
+                    throw new UncheckedIOException(configured.whyInaccessible(), failed);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.raftify.member.recovery;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.internal.StartupWait;
 import io.raftify.member.common.MemberCall;
 import io.raftify.member.peers.PeerRefusal;
 import io.raftify.member.wire.MemberQuery;
@@ -32,7 +33,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
     private static final Logger log = LoggerFactory.getLogger(RestoreSurvey.class);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
-    private static final long PAUSE_MILLIS = 100;
+    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Ends the refusal of a member that no longer yields to an earlier name. */
@@ -63,7 +64,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
      *
      * @throws IOException if a member does not answer in time, or names another backup
      */
-    @Nullable String objection(Duration timeout) throws IOException, InterruptedException {
+    @Nullable String objection(Duration timeout) throws IOException {
         transport.start(this);
         long began = System.nanoTime();
         long reminded = began;
@@ -80,7 +81,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
                         backup,
                         silent);
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            StartupWait.pause(PAUSE);
         }
         transport.awaitCallers(objection);
         decided = !objection.isDone();
@@ -110,6 +111,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
                 query,
                 CALL_TIMEOUT,
                 (report, failure) -> answered.complete(new Answer(report, failure)));
+        StartupWait.required(answered::isDone, CALL_TIMEOUT);
         Answer answer = answered.join();
         if (answer.report() != null) {
             reported(peer, answer.report());

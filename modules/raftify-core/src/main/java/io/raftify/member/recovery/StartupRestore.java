@@ -1,6 +1,8 @@
 package io.raftify.member.recovery;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
+import io.raftify.internal.StartupWait;
 import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.node.InvalidSettingException;
@@ -14,14 +16,15 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -92,14 +95,13 @@ public final class StartupRestore {
                         objection,
                         PROPERTY);
             }
-        } catch (IOException | UncheckedIOException | InterruptedException failed) {
+        } catch (IOException | UncheckedIOException failed) {
             throw notRestored(name, failed);
         }
     }
 
     /** Returns why the backup is not restored; null if it was unpacked. */
-    private @Nullable String restore(String name, Consumer<OutputStream> download)
-            throws IOException, InterruptedException {
+    private @Nullable String restore(String name, Consumer<OutputStream> download) throws IOException {
         // The transport holds the member's port, so a second process stops before it changes the directory.
         try (MemberTransport transport = transports.apply(settings)) {
             boolean pending = DurableFiles.exists(pending());
@@ -172,7 +174,7 @@ public final class StartupRestore {
         try {
             recover(recovery);
             DurableFiles.deleteTree(pending());
-        } catch (IOException | CompletionException | InterruptedException failed) {
+        } catch (IOException | CompletionException failed) {
             throw notRestored(name, failed);
         }
         if (Files.exists(dataDir().resolve(DataLayout.REHEARSAL_NOTE))) {
@@ -186,24 +188,26 @@ public final class StartupRestore {
         }
     }
 
-    private static void recover(Supplier<CompletableFuture<Void>> recovery) throws InterruptedException {
+    private static void recover(Supplier<CompletableFuture<Void>> recovery) {
         for (int attempt = 1; ; attempt++) {
             try {
-                recovery.get().join();
+                CompletableFuture<Void> recovered = recovery.get();
+                StartupWait.required(recovered::isDone, SURVEY_TIMEOUT);
+                recovered.join();
                 return;
             } catch (CompletionException failed) {
                 // A peer that is still starting does not answer the checks.
                 if (attempt == RECOVERY_ATTEMPTS || !(failed.getCause() instanceof ProposalRejectedException)) {
                     throw failed;
                 }
-                TimeUnit.SECONDS.sleep(1);
+                StartupWait.pause(Duration.ofSeconds(1));
             }
         }
     }
 
-    private static InvalidSettingException notRestored(String name, Exception failure) {
-        if (failure instanceof InterruptedException) {
-            Thread.currentThread().interrupt();
+    private RuntimeException notRestored(String name, Exception failure) {
+        if (failure instanceof CancellationException shutdown) {
+            return shutdown;
         }
         Throwable cause = failure instanceof UncheckedIOException || failure instanceof CompletionException
                 ? Objects.requireNonNullElse(failure.getCause(), failure)
@@ -212,6 +216,10 @@ public final class StartupRestore {
         String text = cause instanceof FileSystemException || cause.getMessage() == null
                 ? cause.toString()
                 : cause.getMessage();
+        if (cause instanceof AccessDeniedException denied) {
+            text = Objects.requireNonNullElse(
+                    FileAccess.deniedToMember(dataDir()), FileAccess.explain(Path.of(denied.getFile()), text));
+        }
         InvalidSettingException rejected = new InvalidSettingException(
                 PROPERTY, "The backup " + name + " was not restored: " + text + (text.endsWith(".") ? "" : "."));
         rejected.addSuppressed(cause);

@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.raftify.internal.StartupWait;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.transport.MemberTransport.InboundHandler;
@@ -17,6 +18,7 @@ import io.raftify.transport.grpc.wire.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -165,9 +167,7 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
     }
 
     private static void await(CompletableFuture<?> enough, long millis) {
-        enough.handle((result, failure) -> true)
-                .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                .join();
+        StartupWait.required(enough::isDone, Duration.ofMillis(millis));
     }
 
     /** From now on, no others. */

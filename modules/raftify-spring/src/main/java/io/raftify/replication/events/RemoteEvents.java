@@ -5,6 +5,7 @@ import io.raftify.client.ClusterWatch;
 import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.WatchRequest;
 import io.raftify.internal.DaemonThreads;
+import io.raftify.internal.StartupWait;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.Resync;
 import io.raftify.replication.support.FailureLog;
@@ -65,11 +66,7 @@ public final class RemoteEvents {
         waiters.checkRemotely(started::demand);
         notices.onSubscription(() -> started.thread.execute(started::refresh));
         var unused = started.thread.scheduleWithFixedDelay(started::refresh, 0, 1, TimeUnit.SECONDS);
-        try {
-            boolean unusedSettled = started.settled.await(STARTUP_WAIT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        StartupWait.optional(() -> started.settled.getCount() == 0, Duration.ofSeconds(STARTUP_WAIT_SECONDS));
     }
 
     public void close() {
