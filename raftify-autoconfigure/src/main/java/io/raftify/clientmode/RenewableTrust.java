@@ -1,6 +1,6 @@
 package io.raftify.clientmode;
 
-import io.raftify.client.ServerNameTrust;
+import io.raftify.client.tls.ServerNameTrust;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,6 @@
 package io.raftify.cli;
 
-import io.raftify.client.ServerNameTrust;
+import io.raftify.client.tls.ServerNameTrust;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -5,6 +5,7 @@ import io.grpc.CompositeChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
+import io.raftify.client.tls.ServerNameTrust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;

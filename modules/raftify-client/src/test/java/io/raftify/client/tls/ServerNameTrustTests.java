@@ -1,4 +1,4 @@
-package io.raftify.client;
+package io.raftify.client.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

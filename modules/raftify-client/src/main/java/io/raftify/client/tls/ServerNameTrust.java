@@ -1,4 +1,4 @@
-package io.raftify.client;
+package io.raftify.client.tls;
 
 import java.io.IOException;
 import java.net.Socket;
