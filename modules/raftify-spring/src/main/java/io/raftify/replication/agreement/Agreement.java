@@ -533,6 +533,11 @@ public final class Agreement {
         return leader != null && leader.preparation().rehearsal() > kept;
     }
 
+    /** Whether the leader holds its answers, and therefore seals after every batch of commands. */
+    public boolean isHolding() {
+        return heldAfter != NEVER;
+    }
+
     public Standing standing() {
         return standing;
     }
@@ -822,7 +827,9 @@ public final class Agreement {
 
     /** A switch needs a quorum with the state on its disks. For a member of the next build, its replay is enough. */
     private boolean isSnapshotNeededForSwitch() {
-        if (waitsFor() != Wait.SWITCH) {
+        // The leader of the old build counts only the voters of the next one, and its snapshot would lengthen the
+        // pause.
+        if (waitsFor() != Wait.SWITCH || (leads() && decides())) {
             return false;
         }
         boolean accepted = leads() || (leader != null && leader.preparation().rehearses());
@@ -1289,6 +1296,10 @@ public final class Agreement {
     /** A timeout ends a pause, but it never decides whose state counts. */
     private void giveUp() {
         overdueMark = openMark;
+        // A snapshot that hangs must not stop the cluster for longer than one that fails.
+        if (leads() && storing) {
+            mustStore = false;
+        }
         postponed |= wait == Wait.SWITCH || wait == Wait.REPORTS;
         handingOver = false;
         recounting = false;

@@ -41,7 +41,7 @@ public final class Deployment implements Referee, AutoCloseable {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private record Run(
-            Shell shell, Watch watch, RunningCommand command, Departures departures, Succession succession) {}
+            Shell shell, Watch watch, RunningCommand command, Departures departures, SteppingAside steppingAside) {}
 
     private final LocalState state;
     private final Exposure exposure;
@@ -120,7 +120,7 @@ public final class Deployment implements Referee, AutoCloseable {
                 watch,
                 new RunningCommand(shell, watch, state, exposure, divergence, distrusted),
                 new Departures(shell, watch, state, !distrusted.isEmpty(), watching::wake),
-                new Succession(shell, exposure.fence()));
+                new SteppingAside(shell, exposure.fence()));
         exposure.connect(
                 watching::wake,
                 this::obstacle,
@@ -182,7 +182,7 @@ public final class Deployment implements Referee, AutoCloseable {
         }
         Shell shell = shell();
         Watch watch = watch();
-        Succession succession = run().succession;
+        SteppingAside steppingAside = run().steppingAside;
         shell.member.betweenEntries(() -> {
             if (shell.company().earlierRelease()) {
                 command().stopIfDoubted();
@@ -197,7 +197,7 @@ public final class Deployment implements Referee, AutoCloseable {
             if (shell.rules().mayResume()) {
                 shell.resume();
             }
-            succession.look();
+            steppingAside.look();
             if (shell.rules().standing() == Standing.CONFIRMED && shell.rules().deciding() == build()) {
                 shell.copier.decides();
             }
@@ -287,7 +287,7 @@ public final class Deployment implements Referee, AutoCloseable {
         if (applied.entry().content() instanceof Entry.Mark) {
             watch().comparisonDue(false);
         }
-        run().succession.applied(applied);
+        run().steppingAside.applied(applied);
         shell.read(applied.entry(), applied);
         shell.runPosted();
     }
@@ -362,7 +362,7 @@ public final class Deployment implements Referee, AutoCloseable {
                     index, Objects.requireNonNullElse(refusal, "its state machine has not restored the snapshot"));
         } else {
             shell.load(found);
-            run().succession.loaded(index);
+            run().steppingAside.loaded(index);
             trustReplay(shell, index);
         }
     }
@@ -567,27 +567,27 @@ public final class Deployment implements Referee, AutoCloseable {
 
     @Override
     public byte[] answers() {
-        return run().succession.answers().toByteArray();
+        return run().steppingAside.answers().toByteArray();
     }
 
     @Override
     public Verdict compareWith(byte[] answers) {
-        return run().succession.compareWith(answers);
+        return run().steppingAside.compareWith(answers);
     }
 
     @Override
     public boolean mayTakeOver() {
-        return run().succession.mayTakeOver();
+        return run().steppingAside.mayTakeOver();
     }
 
     @Override
     public boolean endAnswers(long term, byte[] answers) {
-        return run().succession.endAnswers(term, answers);
+        return run().steppingAside.endAnswers(term, answers);
     }
 
     @Override
     public void stalled(Set<String> members) {
-        run().succession.stalled(members);
+        run().steppingAside.stalled(members);
         watching.wake();
     }
 

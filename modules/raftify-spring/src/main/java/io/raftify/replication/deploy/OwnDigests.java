@@ -94,8 +94,12 @@ final class OwnDigests {
         ofOtherCommands = false;
     }
 
-    /** Captures the state. The result computes the digest once, on any thread. */
-    Supplier<StateDigest> capture(boolean confirmed) {
+    /**
+     * Captures the state. The result computes the digest once, on any thread.
+     *
+     * @param charged false if the digest is needed whatever this member asks for, so that it must not use up the budget of its queries
+     */
+    Supplier<StateDigest> capture(boolean confirmed, boolean charged) {
         DigestParts.Builder parts =
                 DigestParts.newBuilder().setBuild(state.build()).addAllCommands(hash.parts());
         // The replay record of a member without peers has judged its outcomes.
@@ -103,9 +107,13 @@ final class OwnDigests {
         Tolerance tolerance = tolerance();
         Set<String> uncompared = state.uncompared();
         boolean canCopy = company.get().standbys();
-        Supplier<List<FieldPart>> fields = budget.measure(() -> state.capture(confirmed));
+        Supplier<List<FieldPart>> fields = measure(charged, () -> state.capture(confirmed));
         return () -> new StateDigest(
-                parts.addAllFields(budget.measure(fields)).build(), outcomesCount, tolerance, uncompared, canCopy);
+                parts.addAllFields(measure(charged, fields)).build(), outcomesCount, tolerance, uncompared, canCopy);
+    }
+
+    private <T> T measure(boolean charged, Supplier<T> work) {
+        return charged ? budget.measure(work) : work.get();
     }
 
     private Tolerance tolerance() {
@@ -215,13 +223,13 @@ final class OwnDigests {
      */
     @Nullable StateDigest restored(StoredSummary stored, boolean copy) {
         hash.restore(stored.getWritten().getCommandsList(), stored.getVaryingList());
-        retried.restore(stored.getLostOutcomesList());
+        retried.restore(stored.getLostOutcomesList(), copy ? equalThrough : 0);
         ofOtherCommands = false;
         boolean ownSnapshot = !copy && stored.getWritten().getBuild() == state.build();
         if (ownSnapshot || stored.getWritten().getFieldsCount() == 0) {
             return null;
         }
-        StateDigest loaded = capture(false).get();
+        StateDigest loaded = capture(false, true).get();
         // The writer had peers. A starting member that lists only itself learns of them only after this load.
         Tolerance ofWriter = mayStandBy ? Tolerance.NONE : Tolerance.ALL_UNKNOWN;
         return company.get().alone() ? new StateDigest(loaded.parts(), false, ofWriter, Set.of()) : loaded;

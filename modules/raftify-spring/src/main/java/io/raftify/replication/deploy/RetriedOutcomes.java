@@ -62,10 +62,7 @@ public final class RetriedOutcomes {
                 continue;
             }
             if (otherDetails.contains(range.getCommand())) {
-                OutcomeRange covered = range.toBuilder()
-                        .setLast(Math.min(mark, range.getLast()))
-                        .build();
-                lost.merge(range.getCommand(), covered, RetriedOutcomes::join);
+                lost.merge(range.getCommand(), upTo(range, mark), RetriedOutcomes::join);
             }
             if (range.getLast() > mark) {
                 unchecked.put(
@@ -76,11 +73,16 @@ public final class RetriedOutcomes {
         }
     }
 
-    private static OutcomeRange join(OutcomeRange earlier, OutcomeRange later) {
-        return earlier.toBuilder()
-                .setLast(later.getLast())
-                .setResults(earlier.getResults() || later.getResults())
+    private static OutcomeRange join(OutcomeRange one, OutcomeRange other) {
+        return one.toBuilder()
+                .setFirst(Math.min(one.getFirst(), other.getFirst()))
+                .setLast(Math.max(one.getLast(), other.getLast()))
+                .setResults(one.getResults() || other.getResults())
                 .build();
+    }
+
+    private static OutcomeRange upTo(OutcomeRange range, long index) {
+        return range.toBuilder().setLast(Math.min(index, range.getLast())).build();
     }
 
     /** What a snapshot or a copy carries. */
@@ -88,10 +90,12 @@ public final class RetriedOutcomes {
         return List.copyOf(lost.values());
     }
 
-    void restore(List<OutcomeRange> ranges) {
+    /** @param keptThrough the entry up to which this member may still have its own outcomes, because a copy brings only later rows */
+    void restore(List<OutcomeRange> ranges, long keptThrough) {
         unchecked.clear();
-        lost.clear();
-        ranges.forEach(range -> lost.put(range.getCommand(), range));
+        lost.values().removeIf(own -> own.getFirst() > keptThrough);
+        lost.replaceAll((command, own) -> upTo(own, keptThrough));
+        ranges.forEach(range -> lost.merge(range.getCommand(), range, RetriedOutcomes::join));
     }
 
     /** Returns the stored outcome, or the error that replaces it. */

@@ -466,7 +466,7 @@ final class Shell {
     private void capture(long mark) {
         long load = loads;
         long lastCommand = exposure.lastCommand();
-        Supplier<StateDigest> captured = digests.capture(rules.standing() == Standing.CONFIRMED);
+        Supplier<StateDigest> captured = digests.capture(rules.standing() == Standing.CONFIRMED, !rules.isHolding());
         var unused = CompletableFuture.supplyAsync(captured, state::hash)
                 .whenComplete((digest, failure) -> post(() -> {
                     if (load != loads) {

@@ -184,8 +184,9 @@ final class Watch {
     private void passOnWishes(long now) {
         boolean eventsWait = state.releaseEvents();
         boolean readersWait = (eventsWait || exposure.isAwaited()) && !exposure.mayRead(true);
-        // A leader seals its own state anyway. Any other member lets it spend only a part of its time on that.
-        if (readersWait && (shell.ledTerm() != 0 || shell.digests.budget().isAvailable())) {
+        // A member lets the leader spend only a part of its time on seals that it would not write anyway.
+        boolean costsNothing = shell.ledTerm() != 0 || shell.rules().isHolding();
+        if (readersWait && (costsNothing || shell.digests.budget().isAvailable())) {
             shell.step(new Event.ReaderWaits());
         }
         if (snapshotDue) {

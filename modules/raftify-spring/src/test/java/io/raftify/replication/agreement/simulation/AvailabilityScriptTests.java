@@ -383,6 +383,35 @@ class AvailabilityScriptTests {
     }
 
     @Test
+    void leaderServesAlthoughTheSnapshotOfItsTakeOverHangs() {
+        Script cluster = new Script(1, 1, X, NEW_LOG_MESSAGE);
+        cluster.call(Call.RESULT);
+        cluster.crash(0);
+        cluster.member(0).slowDownWrites(Member.HOUR);
+        cluster.start(0, NEW_LOG_MESSAGE);
+        cluster.settle();
+        assertThat(cluster.waitsFor(0)).isEqualTo(Wait.SNAPSHOT);
+
+        cluster.member(0).passTime(Member.ELECTION_TIMEOUT + 1);
+
+        assertThat(cluster.resolve(0, cluster.call(Call.RESULT))).isEqualTo(80);
+    }
+
+    @Test
+    void leaderOfTheOldBuildWritesNoSnapshotWhileCommandsPause() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.redeploy(1, NEW_LOG_MESSAGE);
+        cluster.stop(2);
+        cluster.call(Call.RESULT);
+        cluster.member(0).slowDownWrites(Member.HOUR);
+        cluster.start(2, NEW_LOG_MESSAGE);
+
+        cluster.workUntil(() -> cluster.waitsFor(0) == Wait.SWITCH);
+
+        assertThat(cluster.member(0).isWriting()).isFalse();
+    }
+
+    @Test
     void stoppingMemberThatIsElectedHandsOver() {
         Script cluster = new Script(3, 0, X);
         cluster.member(1).step(new Event.Leaving(true));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the answers of a stalled leader true when it steps aside. The leader names what it has shown, its followers compare that with
  * their own results, and the leader then shows nothing more. Thread-safe, and never waits for the apply thread.
  */
-final class Succession {
+final class SteppingAside {
 
     private final Shell shell;
     private final Fence fence;
@@ -41,7 +41,7 @@ final class Succession {
     /** The last erratic command, not counting those of the leaders after {@link #asideIn}. */
     private long lastOwnErratic;
 
-    Succession(Shell shell, Fence fence) {
+    SteppingAside(Shell shell, Fence fence) {
         this.shell = shell;
         this.fence = fence;
         fence.open();
@@ -53,7 +53,7 @@ final class Succession {
     ShownAnswers answers() {
         long shown = fence.shown();
         ShownAnswers.Builder answers = ShownAnswers.newBuilder().setShown(shown);
-        for (Note note : shell.ask(Succession::outcomesWithoutNote)) {
+        for (Note note : shell.ask(SteppingAside::outcomesWithoutNote)) {
             if (note.command() <= shown) {
                 answers.setCommand(note.command()).setOutcomes(note.outcomes());
             }
