@@ -180,19 +180,7 @@ public final class Agreement {
     /** Set while the member copies although its state has matched the seal. */
     private @Nullable SetAside aside;
 
-    // What this member has shown.
-
-    /** The last command of a state that has passed the gate in this run, or that it has loaded. */
-    private long shown;
-
-    /** See {@link Event.ExposedEarlier}. */
-    private long exposedEarlier = NEVER;
-
-    /** Nothing more passes the gate until a seal covers this command. */
-    private long withheld;
-
-    /** The value of {@link #withheld} on the disk. */
-    private long promised;
+    private final Promises promises = new Promises();
 
     // What waits for this member's state.
 
@@ -282,7 +270,7 @@ public final class Agreement {
         handle(event);
         compareWithLeader();
         if (mayExposeState()) {
-            shown = Math.max(shown, lastCommand);
+            promises.show(lastCommand);
         }
         if (leads()) {
             lead();
@@ -359,10 +347,9 @@ public final class Agreement {
         } else if (event instanceof Event.Learners changed) {
             learners = List.copyOf(changed.learners());
         } else if (event instanceof Event.ExposedEarlier limit) {
-            exposedEarlier = limit.command();
+            promises.exposedEarlier(limit.command());
         } else if (event instanceof Event.Promised promise) {
-            promised = promise.command();
-            withheld = Math.max(withheld, promised);
+            promises.written(promise.command());
         } else if (event instanceof Event.Elected elected) {
             beginTerm(elected.term());
         } else if (event instanceof Event.Deposed) {
@@ -392,7 +379,7 @@ public final class Agreement {
     /** The last entry that {@link #mayExpose} lets out; -1 if there is none. */
     public long exposedThrough() {
         long confirmed = disputed || earlySeal != null ? -1 : Math.min(confirmedThrough, heldAfter);
-        return withholds() ? Math.min(confirmed, Math.max(shown, lastSeal.mark())) : confirmed;
+        return Math.min(confirmed, promises.limit(lastSeal.mark()));
     }
 
     /** Whether the current state may leave this member. */
@@ -487,7 +474,7 @@ public final class Agreement {
     /** Whether an operator may transfer the leadership to that member. Any other member would hand it back at once. */
     public boolean mayTransferTo(String member) {
         Report voter = find(currentVoters(), each -> each.member().equals(member));
-        Digest vote = voteOf(member);
+        Digest vote = ballot().voteOf(member);
         boolean differs =
                 vote != null && captured != null && !beforeLoss(captured).matches(vote);
         // The first command of a cluster may be on its way, and then the build that has taken it decides.
@@ -858,7 +845,7 @@ public final class Agreement {
             return copies.wantsSeal();
         }
         boolean urgent = !prepared || waitsFor() == Wait.SWITCH || lastContradiction > lastSeal.mark();
-        boolean bound = standing == CONFIRMED && withheld != NEVER && withholds() && isCurrent();
+        boolean bound = standing == CONFIRMED && !promises.mayHaveForgotten() && withholds() && isCurrent();
         return needsSealedState() || bound || (standing == UNCONFIRMED && urgent);
     }
 
@@ -988,7 +975,7 @@ public final class Agreement {
         if (loaded == null) {
             hasCopied = false;
             // An earlier run may have shown this snapshot.
-            shown = Math.max(shown, index);
+            promises.show(index);
             stop(FORWARDING);
             return;
         }
@@ -999,7 +986,7 @@ public final class Agreement {
             return;
         }
         copies.succeeded();
-        shown = Math.max(shown, lastCommand);
+        promises.show(lastCommand);
         boolean convertedBack = loss != null && loss.build() != build && loaded.matches(loss.before());
         if (convertedBack) {
             // Another build has only converted the state, and this build has converted it back.
@@ -1287,8 +1274,8 @@ public final class Agreement {
     private void tryAgain() {
         postponed = false;
         // A promise that could not be written is tried again.
-        if (promised < withheld) {
-            actions.add(new Action.Withhold(withheld));
+        if (promises.isUnwritten()) {
+            actions.add(new Action.Withhold(promises.withheld()));
         }
         standing = standing == FORWARDING ? COPYING : standing;
     }
@@ -1426,7 +1413,7 @@ public final class Agreement {
             // This state has changed since it was loaded, so it no longer stands for the complete state.
             return resign();
         }
-        int against = largestOpposition(beforeLoss(digest));
+        int against = ballot().largestOpposition(beforeLoss(digest));
         if (against + missingVotes() < quorum()) {
             appendSeal(digest, purpose);
             return Wait.NOTHING;
@@ -1485,46 +1472,17 @@ public final class Agreement {
         actions.add(new Action.Append(content));
     }
 
-    /** The size of the largest group of voters that share a digest other than the leader's. */
-    private int largestOpposition(Digest own) {
-        int largest = 0;
-        for (String voter : voters) {
-            Digest digest = voteOf(voter);
-            if (digest != null && !own.matches(digest)) {
-                long group = voters.stream()
-                        .map(this::voteOf)
-                        .filter(other -> other != null && digest.matches(other))
-                        .count();
-                largest = Math.max(largest, (int) group);
-            }
-        }
-        return largest;
+    private Ballot ballot() {
+        return new Ballot(openMark, build, voters, reports);
     }
 
-    private @Nullable Digest voteOf(String voter) {
-        Report report = reports.get(voter);
-        Vote vote = report == null || abstains(report) ? null : report.vote();
-        return vote != null && vote.mark() == openMark ? vote.digest() : null;
+    private int missingVotes() {
+        return ballot().missing(voter -> !voter.equals(self) && !isExcused(voter));
     }
 
     /** After an erratic command, a voter that is down or stalled would compute yet another state, so the leader does not wait for it. */
-    private int missingVotes() {
-        int missing = 0;
-        for (String voter : voters) {
-            if (lastErratic > lastSeal.mark() && (silent.contains(voter) || stalled.contains(voter))) {
-                continue;
-            }
-            Report report = reports.get(voter);
-            if (!voter.equals(self) && voteOf(voter) == null && (report == null || !abstains(report))) {
-                missing++;
-            }
-        }
-        return missing;
-    }
-
-    /** Only confirmed voters of the leader's build vote. A voter that has not reached the mark may still become confirmed. */
-    private boolean abstains(Report voter) {
-        return voter.build() != build || (voter.standing() != CONFIRMED && voter.index() >= openMark);
+    private boolean isExcused(String voter) {
+        return lastErratic > lastSeal.mark() && (silent.contains(voter) || stalled.contains(voter));
     }
 
     // Holding answers (rule 7)
@@ -1575,31 +1533,28 @@ public final class Agreement {
     }
 
     private boolean withholds() {
-        return withheld > Math.max(shown, lastSeal.mark());
+        return promises.limit(lastSeal.mark()) != NEVER;
     }
 
     /** A member makes its promise when no voter can continue otherwise. A seal ends it, whichever build has written that seal. */
     private void updatePromise() {
-        if (withheld == NEVER
+        if (promises.mayHaveForgotten()
                 && isCurrent()
                 && (leads() || Objects.requireNonNull(leader).standing() == CONFIRMED)) {
             // A takeover that relied on a forgotten promise would be in the log by now. A replay has to reach it too.
-            withheld = lastSeal.mark();
-            promised = withheld;
-            actions.add(new Action.Withhold(withheld));
+            actions.add(promises.limitForgotten(lastSeal.mark()));
         }
         boolean stranded = waitsFor() == Wait.DECIDING_BUILD || waitsFor() == Wait.STATE;
-        if (stranded && isCurrent() && !isSealed() && withheld < lastCommand) {
-            withheld = lastCommand;
-            actions.add(new Action.Withhold(withheld));
+        if (stranded && isCurrent() && !isSealed() && promises.withheld() < lastCommand) {
+            actions.add(promises.withhold(lastCommand));
         }
     }
 
     private @Nullable MemberPromise promise() {
-        if (promised < lastCommand || promised == 0 || isSealed()) {
+        if (!promises.covers(lastCommand) || isSealed()) {
             return null;
         }
-        long exposed = Math.min(lastCommand, Math.max(exposedEarlier, shown));
+        long exposed = promises.exposed(lastCommand);
         long repeated = contradictsNothing() ? Math.max(lastAnswered, confirmedThrough) : -1;
         return new MemberPromise(lastCommand, exposed, repeated, outcomes);
     }
