@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import io.raftify.internal.DataLayout;
 import io.raftify.node.StorageType;
+import io.raftify.replication.lost.CopyWatch;
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -54,6 +55,9 @@ final class Standalone {
         }
         if (values.get(NODE_ID).isBlank()) {
             values.set(NODE_ID, peers.size() == 1 ? peers.keySet().iterator().next() : "n1");
+        }
+        if (peers.size() <= 1 && values.raw(CopyWatch.ENABLED).isBlank()) {
+            values.set(CopyWatch.ENABLED, "true");
         }
         String nodeId = values.get(NODE_ID);
         boolean disposable = values.get(DataDirProperty.NAME).isBlank() && inSpringTest();

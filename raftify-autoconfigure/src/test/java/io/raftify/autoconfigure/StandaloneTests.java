@@ -9,6 +9,7 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.replication.lost.CopyWatch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.test.annotation.DirtiesContext;
 
 /** Configured like the test that Spring Initializr generates: no property and no annotation of the test kit. */
@@ -45,6 +47,15 @@ class StandaloneTests {
     void contextLoads(@Autowired Inventories.Inventory inventory, @Autowired RaftNodeSettings settings) {
         assertThat(inventory.add("pen", 5)).isEqualTo(5);
         assertThat(settings.dataDir()).isNull();
+    }
+
+    @Test
+    void onlyAStandaloneMemberWatchesCopies(@Autowired Environment standalone) {
+        assertThat(standalone.getProperty(CopyWatch.ENABLED)).isEqualTo("true");
+        try (ConfigurableApplicationContext member =
+                start(App.class, "node-id=n1", "cluster.peers=n1=127.0.0.1:" + FreePorts.one())) {
+            assertThat(member.getEnvironment().getProperty(CopyWatch.ENABLED)).isNull();
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
 import io.raftify.replication.events.WaitersLifecycle;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.BeanStatistics;
@@ -38,6 +39,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -207,6 +209,14 @@ public final class ReplicationConfiguration {
         return beans.parts().statistics;
     }
 
+    /** Never lazy, because only an existing bean is closed at shutdown. */
+    @Bean
+    @Lazy(false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static CopyWatch raftCopyWatch(ReplicatedBeans beans) {
+        return beans.parts().copyWatch;
+    }
+
     @Bean
     static CommandWatch commandWatch(ReplicatedBeans beans, ObjectProvider<ReplicationSettings> settings) {
         beans.parts().watch.begin(settings.getObject().proposalTimeout());
@@ -240,7 +250,7 @@ public final class ReplicationConfiguration {
         }
         all.add(cbor);
         return new ReplicatedBeans(new ReplicationParts(
-                new ReplicationParts.Context(beanFactory, node, settings, observers, listeners),
+                new ReplicationParts.Context(beanFactory, environment, node, settings, observers, listeners),
                 new Codecs(
                         own != null ? own : cbor,
                         all,

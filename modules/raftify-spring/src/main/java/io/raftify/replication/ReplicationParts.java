@@ -42,6 +42,7 @@ import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.RollbackPolicy;
@@ -78,6 +79,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -91,6 +93,7 @@ final class ReplicationParts {
     /** The application context, and its beans that are looked up when they are first needed. */
     record Context(
             ConfigurableListableBeanFactory beanFactory,
+            Environment environment,
             ObjectProvider<RaftNode> node,
             ObjectProvider<ReplicationSettings> settings,
             ObjectProvider<CallObserver> observers,
@@ -111,6 +114,7 @@ final class ReplicationParts {
     final Deployments deployments;
     final HeldEvents heldEvents;
     final CommandCaches caches;
+    final CopyWatch copyWatch;
     final Codecs codecs;
     final ApplicationState state;
     final TaskHandlers tasks;
@@ -160,6 +164,7 @@ final class ReplicationParts {
         this.rollback = rollback;
         this.compatibility = compatibility;
         this.exits = new StateExits(gate, compatibility);
+        this.copyWatch = new CopyWatch(context.environment(), exits::partsReader);
         this.caches = new CommandCaches(context.beanFactory());
         this.advice = new NestedAdvice(gate, caches);
         this.thrownHere = new ThrownHere(exits);
@@ -264,10 +269,11 @@ final class ReplicationParts {
 
     MethodInterceptor interceptor() {
         MethodInterceptor local = new ReplicatedMethodInterceptor(
-                new BeanCalls(catalog, exits),
+                new BeanCalls(catalog, exits, copyWatch),
                 rules,
                 gate,
                 exits,
+                copyWatch,
                 appliedCommands,
                 commandCaller,
                 queryCaller,

@@ -46,7 +46,7 @@ class LayersTests {
             Set.of("scan"),
             Set.of("atomic"),
             Set.of("isolation", "admission"),
-            Set.of("outcome", "events"),
+            Set.of("outcome", "events", "lost"),
             Set.of("replay"),
             Set.of("apply"),
             Set.of("call"),

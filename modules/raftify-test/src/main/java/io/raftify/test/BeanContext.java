@@ -10,9 +10,11 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.test.network.InProcessNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -33,6 +35,7 @@ final class BeanContext implements AutoCloseable {
 
     private BeanContext(List<Class<?>> components, List<String> properties) {
         TestPropertySourceUtils.addInlinedPropertiesToEnvironment(context, properties.toArray(String[]::new));
+        LostChanges.watchByDefault(context.getEnvironment());
         context.register(ReplicationConfiguration.class);
         components.forEach(context::register);
         context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, PATIENCE, PATIENCE));
@@ -171,6 +174,8 @@ final class BeanContext implements AutoCloseable {
 
     @Override
     public void close() {
+        Collection<CopyWatch> watches = context.isActive() ? LostChanges.watchesOf(context) : List.of();
         context.close();
+        LostChanges.endTest(watches);
     }
 }

@@ -53,6 +53,7 @@ record MemberInitializer(
             // The clients of the test kit need streams, and no proxy stands between them and the member.
             TestPropertySourceUtils.addInlinedPropertiesToEnvironment(context, STREAMS + "=true");
         }
+        LostChanges.watchByDefault(context.getEnvironment());
         context.getBeanFactory().addBeanPostProcessor(new TheseMembersOnly());
         context.registerBean("raftTestTime", TestTime.class, () -> time);
         context.registerBean(

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -30,7 +31,11 @@ import org.springframework.util.ReflectionUtils;
 
 /** Starts a cluster for a {@link RaftClusterTest}, hands it out, and ends it. */
 final class RaftClusterExtension
-        implements BeforeAllCallback, BeforeEachCallback, TestInstancePostProcessor, ParameterResolver {
+        implements BeforeAllCallback,
+                BeforeEachCallback,
+                AfterEachCallback,
+                TestInstancePostProcessor,
+                ParameterResolver {
 
     private static final Namespace NAMESPACE = Namespace.create(RaftClusterExtension.class);
     private static final int MOST_NODES = 9;
@@ -59,6 +64,17 @@ final class RaftClusterExtension
         }
         cluster.restore();
         context.getStore(NAMESPACE).put(RaftClusterClient.class, cluster.clientScope());
+        context.getStore(NAMESPACE).put(RaftCluster.class, cluster);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        RaftCluster cluster = context.getStore(NAMESPACE).get(RaftCluster.class, RaftCluster.class);
+        if (cluster != null) {
+            LostChanges.endTest(cluster.nodes().stream()
+                    .flatMap(node -> node.takeWatches().stream())
+                    .toList());
+        }
     }
 
     @Override

@@ -2,9 +2,15 @@ package io.raftify.test;
 
 import io.raftify.actuate.Readiness;
 import io.raftify.node.NodeStatus;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.service.RaftServiceConfiguration;
 import io.raftify.test.network.ServiceEndpoint;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -19,6 +25,10 @@ public final class RaftClusterNode {
 
     private final String id;
     private final Duration timeout;
+
+    /** The watches that can fail the current test, including those of contexts that have stopped during it. */
+    private final Set<CopyWatch> failingWatches = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable ConfigurableApplicationContext context;
     private volatile @Nullable InProcessMember member;
     private volatile @Nullable ServiceEndpoint service;
@@ -113,7 +123,19 @@ public final class RaftClusterNode {
     }
 
     void started(ConfigurableApplicationContext started) {
+        LostChanges.watchesOf(started).stream().filter(CopyWatch::failsTests).forEach(failingWatches::add);
         context = started;
+    }
+
+    /** Returns the watches to check at the end of a test, and forgets those of stopped contexts. */
+    Set<CopyWatch> takeWatches() {
+        ConfigurableApplicationContext running = context;
+        Collection<CopyWatch> current =
+                running != null && running.isActive() ? LostChanges.watchesOf(running) : List.of();
+        Set<CopyWatch> all = new HashSet<>(failingWatches);
+        all.addAll(current);
+        failingWatches.retainAll(current);
+        return all;
     }
 
     /** With all that a good end is made of: leadership is handed over, beans are destroyed. */

@@ -5,6 +5,8 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.MethodIsolation;
 import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.lost.CopySource;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReplicatedBean;
@@ -12,12 +14,15 @@ import io.raftify.replication.model.ResultForm;
 import io.raftify.replication.scan.HeapReads;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.types.Immutability;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Resolves an intercepted method to a command, a query or an accessor, once per method. Thread-safe. */
@@ -27,6 +32,7 @@ public final class BeanCalls {
      * A command, a query with its isolation, or another method that reads the state with the copier of its result.
      *
      * @param heapReads the heap state that the method can read; analyzed on first use
+     * @param source null unless the copies that the method returns are watched
      */
     record Call(
             @Nullable ReplicatedMethod command,
@@ -34,17 +40,20 @@ public final class BeanCalls {
             ResultForm form,
             @Nullable MethodIsolation isolation,
             @Nullable Copier accessor,
-            Supplier<Set<String>> heapReads) {}
+            Supplier<Set<String>> heapReads,
+            @Nullable CopySource source) {}
 
     private final BeanCatalog catalog;
     private final StateExits exits;
+    private final CopyWatch copyWatch;
 
     /** By bean name. A method may be called as the class's own or as an interface's. */
     private final Map<String, Map<Method, Call>> resolved = new ConcurrentHashMap<>();
 
-    public BeanCalls(BeanCatalog catalog, StateExits exits) {
+    public BeanCalls(BeanCatalog catalog, StateExits exits, CopyWatch copyWatch) {
         this.catalog = catalog;
         this.exits = exits;
+        this.copyWatch = copyWatch;
     }
 
     boolean isReady() {
@@ -71,12 +80,21 @@ public final class BeanCalls {
         Method own = Declarations.own(called, bean.type());
         ReplicatedMethod command = bean.commands().get(own);
         Freshness query = bean.queries().get(own);
+        ResultForm form = ResultForm.of(own, bean.type());
+        MethodIsolation isolation = query != null ? exits.ofQuery(bean, own) : null;
+        boolean returnsCopies = hasMutableResult(form) || (isolation != null && isolation.hasOutputs());
         return new Call(
                 command,
                 query,
-                ResultForm.of(own, bean.type()),
-                query != null ? exits.ofQuery(bean, own) : null,
+                form,
+                isolation,
                 command == null && query == null ? exits.ofAccessor(bean, own) : null,
-                SingletonSupplier.of(() -> HeapReads.of(own, catalog.beans())));
+                SingletonSupplier.of(() -> HeapReads.of(own, catalog.beans())),
+                returnsCopies ? copyWatch.register(bean, own, form.isPromise()) : null);
+    }
+
+    private static boolean hasMutableResult(ResultForm form) {
+        ResolvableType type = ResolvableType.forType(form.valueType());
+        return !type.toClass().isPrimitive() && !Immutability.isGuaranteedBy(ValueType.of(type));
     }
 }

@@ -6,6 +6,9 @@ import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.isolation.Copier;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.lost.CopySource;
+import io.raftify.replication.lost.CopyWatch;
+import io.raftify.replication.lost.Receiver;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.StateGate;
@@ -38,6 +41,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     private final CallRules rules;
     private final StateGate gate;
     private final StateExits exits;
+    private final CopyWatch copyWatch;
     private final AppliedCommands appliedCommands;
     private final Supplier<CommandCaller> caller;
     private final Supplier<QueryCaller> reader;
@@ -49,6 +53,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             CallRules rules,
             StateGate gate,
             StateExits exits,
+            CopyWatch copyWatch,
             AppliedCommands appliedCommands,
             Supplier<CommandCaller> caller,
             Supplier<QueryCaller> reader,
@@ -58,6 +63,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
         this.rules = rules;
         this.gate = gate;
         this.exits = exits;
+        this.copyWatch = copyWatch;
         this.appliedCommands = appliedCommands;
         this.caller = caller;
         this.reader = reader;
@@ -70,6 +76,7 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             return invocation.proceed();
         }
         BeanCalls.Call call = calls.call(invocation.getThis(), invocation.getMethod());
+        Receiver receiver = receiverOf(call);
         if (call.accessor() != null) {
             checkSnapshot(call, invocation);
             // The method itself runs without the lock, because it may block or call commands.
@@ -77,22 +84,35 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             ReactiveResult deferred =
                     call.form().suspending() != null ? call.form().reactive() : null;
             return deferred != null
-                    ? deferred.map(invocation.proceed(), value -> exits.copyUnderLock(copier, value))
-                    : exits.copyUnderLock(copier, invocation.proceed());
+                    ? deferred.map(invocation.proceed(), value -> receiver.receive(exits.copyUnderLock(copier, value)))
+                    : receiver.receive(exits.copyUnderLock(copier, invocation.proceed()));
         }
         if (call.command() != null) {
             CallProgress.markStarted();
         }
         if (call.form().isPromise()) {
             ReactiveResult reactive = call.form().reactive();
-            return reactive != null ? reactive.defer(() -> begin(call, invocation)) : begin(call, invocation);
+            return reactive != null
+                    ? reactive.defer(() -> begin(call, invocation, receiver))
+                    : begin(call, invocation, receiver);
         }
         if (isInline(call, invocation)) {
             return inline(call, invocation);
         }
-        return call.command() != null
-                ? caller.get().call(call.command(), invocation.getArguments())
-                : reader.get().call(query(call, invocation), invocation, () -> read(call, invocation));
+        if (call.command() != null) {
+            copyWatch.sent(call.command(), invocation.getArguments());
+            return receiver.receive(caller.get().call(call.command(), invocation.getArguments()));
+        }
+        return receiver.receive(
+                reader.get().call(query(call, invocation), invocation, () -> read(call, invocation, receiver)));
+    }
+
+    /** A caller that holds the state lock gets the live objects, and a remote caller gets a serialized result. */
+    private Receiver receiverOf(BeanCalls.Call call) {
+        CopySource source = call.source();
+        return source == null || gate.inside() != Inside.NOTHING || gate.isShared() || CallProgress.current() != null
+                ? Receiver.UNWATCHED
+                : source.receiver();
     }
 
     /** Returns false for a command or query. */
@@ -107,9 +127,13 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** Runs the query, while commands wait. */
-    private @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation) throws Throwable {
+    private @Nullable Object read(BeanCalls.Call call, MethodInvocation invocation, Receiver receiver)
+            throws Throwable {
         Object value = Objects.requireNonNull(call.isolation())
-                .run(invocation.getArguments(), () -> call.form().settle(proceed(call, invocation)));
+                .run(
+                        invocation.getArguments(),
+                        receiver::receive,
+                        () -> call.form().settle(proceed(call, invocation)));
         if (RangeMap.isView(value instanceof Optional<?> optional ? optional.orElse(null) : value)) {
             throw new IllegalStateException("The query " + Declarations.describe(invocation.getMethod())
                     + " returned a StoredMap or a view of one, which can be read only within the query. Return a copy of the entries that"
@@ -119,15 +143,19 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
     }
 
     /** For a caller who holds a promise: whatever goes wrong is in it. */
-    private CompletableFuture<@Nullable Object> begin(BeanCalls.Call call, MethodInvocation invocation) {
+    private CompletableFuture<@Nullable Object> begin(
+            BeanCalls.Call call, MethodInvocation invocation, Receiver receiver) {
         try {
             if (isInline(call, invocation)) {
                 // Unwrapped now: a command that waits for an inner command's promise would block for ever.
                 return CompletableFuture.completedFuture(call.form().settle(inline(call, invocation)));
             }
-            return call.command() != null
-                    ? caller.get().start(call.command(), invocation.getArguments())
-                    : reader.get().start(query(call, invocation), invocation, () -> read(call, invocation));
+            if (call.command() != null) {
+                copyWatch.sent(call.command(), invocation.getArguments());
+                return receiver.receiveLater(caller.get().start(call.command(), invocation.getArguments()));
+            }
+            return receiver.receiveLater(
+                    reader.get().start(query(call, invocation), invocation, () -> read(call, invocation, receiver)));
         } catch (Throwable failure) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -34,7 +34,7 @@ record Declared(Class<?> raw, boolean immutable, boolean mayBeState, List<Declar
             Future.class);
 
     /** Bounds the descent into a type that contains itself. */
-    private static final int MAX_DEPTH = 8;
+    static final int MAX_DEPTH = 8;
 
     static Declared of(ResolvableType type, StateTypes state) {
         return of(type, state, 0);

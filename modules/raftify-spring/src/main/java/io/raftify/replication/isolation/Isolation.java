@@ -64,6 +64,11 @@ public final class Isolation {
                 : new Copier(value -> selected.test(value) ? DeepCopy.of(value, declared, nodes, notCopied) : value);
     }
 
+    /** Creates a reader for the copies of the state of these beans. */
+    public PartsReader partsReader(Collection<Class<?>> beanClasses) {
+        return new PartsReader(nodes, state, beanClasses);
+    }
+
     /** Whether an object of this type can be given a reference to mutable state. */
     boolean mayHoldMutable(ResolvableType type) {
         Declared declared = Declared.of(type, state);

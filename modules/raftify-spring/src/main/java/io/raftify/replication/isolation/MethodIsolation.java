@@ -54,6 +54,11 @@ public final class MethodIsolation {
         return new MethodIsolation(result, Copier.NONE, new Class<?>[0], new int[0]);
     }
 
+    /** Whether copies can leave through an argument. */
+    public boolean hasOutputs() {
+        return outputs.length > 0;
+    }
+
     public Copier result() {
         return result;
     }
@@ -62,9 +67,11 @@ public final class MethodIsolation {
      * Runs the query. No command may run meanwhile.
      *
      * @param arguments those that the body will use; callbacks are replaced in place
+     * @param observer sees each copy before a callback receives it
      */
-    public @Nullable Object run(@Nullable Object[] arguments, Body body) throws Throwable {
-        List<Runnable> afterwards = outputs.length == 0 ? List.of() : watch(arguments);
+    public @Nullable Object run(@Nullable Object[] arguments, Consumer<@Nullable Object> observer, Body body)
+            throws Throwable {
+        List<Runnable> afterwards = outputs.length == 0 ? List.of() : watch(arguments, observer);
         try {
             return result.copy(body.run());
         } catch (Throwable thrown) {
@@ -75,17 +82,17 @@ public final class MethodIsolation {
     }
 
     @SuppressWarnings("unchecked")
-    private List<Runnable> watch(@Nullable Object[] arguments) {
+    private List<Runnable> watch(@Nullable Object[] arguments, Consumer<@Nullable Object> observer) {
         List<Runnable> afterwards = new ArrayList<>();
         for (int i : outputs) {
             Object argument = arguments[i];
             if (argument != null && parameters[i] == Consumer.class) {
                 Consumer<@Nullable Object> callback = (Consumer<@Nullable Object>) argument;
-                arguments[i] = (Consumer<@Nullable Object>) value -> callback.accept(other.copy(value));
+                arguments[i] = (Consumer<@Nullable Object>) value -> callback.accept(copyForCallback(value, observer));
             } else if (argument != null && parameters[i] == BiConsumer.class) {
                 var callback = (BiConsumer<@Nullable Object, @Nullable Object>) argument;
-                arguments[i] = (BiConsumer<@Nullable Object, @Nullable Object>)
-                        (first, second) -> callback.accept(other.copy(first), other.copy(second));
+                arguments[i] = (BiConsumer<@Nullable Object, @Nullable Object>) (first, second) ->
+                        callback.accept(copyForCallback(first, observer), copyForCallback(second, observer));
             } else if ((argument instanceof AbstractCollection<?> || argument instanceof AbstractMap<?, ?>)
                     && !JdkCollections.isImmutable(argument.getClass())) {
                 Set<Object> before = Isolation.byIdentity(Arrays.asList(Contents.of(argument)));
@@ -93,6 +100,12 @@ public final class MethodIsolation {
             }
         }
         return afterwards;
+    }
+
+    private @Nullable Object copyForCallback(@Nullable Object value, Consumer<@Nullable Object> observer) {
+        Object copy = other.copy(value);
+        observer.accept(copy);
+        return copy;
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +80,15 @@ public final class StateExits {
     private static StateTypes stateTypes(Collection<ReplicatedBean> beans) {
         Footprint all = BeanFootprint.ofAll(beans, true);
         return new StateTypes(all.types(), all.isOpen());
+    }
+
+    /** Creates a reader for the copies that have left the lock. */
+    public PartsReader partsReader() {
+        List<Class<?>> beanClasses = ready().beans().stream()
+                .<Class<?>>map(ReplicatedBean::type)
+                .filter(type -> !ReplicatedBean.isLibrary(type))
+                .toList();
+        return ready().isolation().partsReader(beanClasses);
     }
 
     public MethodIsolation ofQuery(ReplicatedBean bean, Method query) {

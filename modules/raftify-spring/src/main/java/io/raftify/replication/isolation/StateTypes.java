@@ -20,6 +20,10 @@ public final class StateTypes {
         this.open = open;
     }
 
+    Set<Class<?>> declared() {
+        return declared;
+    }
+
     /** Whether an object of exactly this class can be part of the state. */
     boolean includes(Class<?> type) {
         return open || declares(type);

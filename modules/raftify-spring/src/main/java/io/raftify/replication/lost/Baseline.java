@@ -1,0 +1,144 @@
+package io.raftify.replication.lost;
+
+import io.raftify.replication.isolation.Parts;
+import io.raftify.replication.isolation.PartsReader;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One object of a copy, with the parts that it had when it was returned or last saved.
+ *
+ * @param owner the nearest field of an entity that leads to the object; null if the object is outside all entities, as a returned
+ *     list is
+ */
+record Baseline(Object object, @Nullable Field owner, Parts parts) {
+
+    /** The owner of the value at an index. */
+    @Nullable Field ownerOf(int index) {
+        return parts.kind() == Parts.Kind.FIELDS && parts.ofState()
+                ? parts.fields().get(index)
+                : owner;
+    }
+
+    /** Returns a baseline that includes the change. */
+    Baseline with(Change change) {
+        if (change.field() == Change.CONTENT) {
+            return new Baseline(object, owner, change.now());
+        }
+        List<@Nullable Object> values = new ArrayList<>(parts.values());
+        values.set(change.field(), change.now().values().get(change.field()));
+        return new Baseline(object, owner, new Parts(parts.kind(), parts.ofState(), parts.fields(), values));
+    }
+
+    /** The changes that would have changed the state if the object were not a copy. */
+    List<Change> changes(PartsReader reader) {
+        Parts now = reader.read(object);
+        if (now == null || hasSameValues(now)) {
+            return List.of();
+        }
+        return switch (parts.kind()) {
+            case FIELDS -> parts.ofState() ? changedFields(now, reader) : List.of();
+            case ELEMENTS, ENTRIES -> changedElements(now, reader);
+            case POSITIONS -> owner == null ? changedElements(now, reader) : changedPositions(now, reader);
+            case CLONE -> parts.ofState() ? changedPositions(now, reader) : List.of();
+        };
+    }
+
+    private boolean hasSameValues(Parts now) {
+        boolean same = parts.values().size() == now.values().size();
+        for (int i = 0; same && i < now.values().size(); i++) {
+            same = Values.key(parts.values().get(i))
+                    .equals(Values.key(now.values().get(i)));
+        }
+        return same;
+    }
+
+    private List<Change> changedFields(Parts now, PartsReader reader) {
+        List<Change> changes = new ArrayList<>();
+        for (int i = 0; i < parts.fields().size(); i++) {
+            Field field = parts.fields().get(i);
+            Object before = parts.values().get(i);
+            Object after = now.values().get(i);
+            if (!Values.areSame(before, after, reader) && !isLazyInitialization(field, before, after)) {
+                String name = object.getClass().getSimpleName() + "." + field.getName();
+                changes.add(new Change(name, i, Collections.singletonList(after), List.of(), now));
+            }
+        }
+        return changes;
+    }
+
+    /** Reading an object can create an empty collection in it, or cache its hash code. */
+    private static boolean isLazyInitialization(Field field, @Nullable Object before, @Nullable Object after) {
+        if (after instanceof Integer && (before == null || before.equals(0))) {
+            return field.getName().toLowerCase(Locale.ROOT).contains("hash");
+        }
+        return before == null && Values.isEmptyContainer(after);
+    }
+
+    private List<Change> changedPositions(Parts now, PartsReader reader) {
+        List<@Nullable Object> added = new ArrayList<>();
+        for (int i = 0; i < now.values().size(); i++) {
+            if (!Values.areSame(parts.values().get(i), now.values().get(i), reader)) {
+                added.add(now.values().get(i));
+            }
+        }
+        return added.isEmpty() ? List.of() : changedContent(added, List.of(), now);
+    }
+
+    private List<Change> changedElements(Parts now, PartsReader reader) {
+        List<List<@Nullable Object>> added = elementsOnlyIn(now, parts);
+        List<List<@Nullable Object>> removed = elementsOnlyIn(parts, now);
+        if (Values.areSame(removed, added, reader)) {
+            return List.of();
+        }
+        if (owner == null) {
+            // A caller may filter a result. It may also extend a container that the query must have built for it.
+            removed.clear();
+            added.removeIf(element -> !reader.stateCanHold(object, element.get(element.size() - 1)));
+        }
+        if (added.isEmpty() && removed.isEmpty()) {
+            return List.of();
+        }
+        return changedContent(
+                new ArrayList<>(added), removed.size() > added.size() ? new ArrayList<>(removed) : List.of(), now);
+    }
+
+    private List<Change> changedContent(List<@Nullable Object> added, List<@Nullable Object> removed, Parts now) {
+        String name = owner != null
+                ? owner.getDeclaringClass().getSimpleName() + "." + owner.getName()
+                : "The returned " + object.getClass().getSimpleName();
+        return List.of(new Change(name, Change.CONTENT, added, removed, now));
+    }
+
+    private static List<List<@Nullable Object>> elementsOnlyIn(Parts one, Parts other) {
+        Map<List<Object>, Integer> unmatched = new HashMap<>();
+        elements(other).forEach(element -> unmatched.merge(keyOf(element), 1, Integer::sum));
+        List<List<@Nullable Object>> found = new ArrayList<>();
+        for (List<@Nullable Object> element : elements(one)) {
+            if (unmatched.merge(keyOf(element), -1, Integer::sum) < 0) {
+                found.add(element);
+            }
+        }
+        return found;
+    }
+
+    /** Each element is a list of one value, or of a key and its value. */
+    private static List<List<@Nullable Object>> elements(Parts container) {
+        int width = container.kind() == Parts.Kind.ENTRIES ? 2 : 1;
+        List<List<@Nullable Object>> elements = new ArrayList<>();
+        for (int i = 0; i < container.values().size(); i += width) {
+            elements.add(container.values().subList(i, i + width));
+        }
+        return elements;
+    }
+
+    private static List<Object> keyOf(List<@Nullable Object> element) {
+        return element.stream().map(Values::key).toList();
+    }
+}

@@ -1,0 +1,99 @@
+package io.raftify.replication.lost;
+
+import io.raftify.replication.isolation.Parts;
+import io.raftify.replication.isolation.PartsReader;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Records the baselines of all objects that a value reaches, up to a size. It does not recurse. Not thread-safe. */
+final class ObjectGraph {
+
+    /** Estimates, which include the baseline. */
+    private static final int OBJECT_BYTES = 160;
+
+    private static final int VALUE_BYTES = 24;
+
+    private final PartsReader reader;
+    private final long maxBytes;
+    private final Set<Identity> excluded;
+    private final Map<Identity, Baseline> baselines = new HashMap<>();
+    private final Deque<Baseline> pending = new ArrayDeque<>();
+    private long bytes;
+
+    /** @param excluded the objects at which the walk stops */
+    ObjectGraph(PartsReader reader, long maxBytes, Set<Identity> excluded) {
+        this.reader = reader;
+        this.maxBytes = maxBytes;
+        this.excluded = excluded;
+    }
+
+    static ObjectGraph of(@Nullable Object root, PartsReader reader, long maxBytes) {
+        ObjectGraph graph = new ObjectGraph(reader, maxBytes, Set.of());
+        graph.visit(root, null);
+        graph.visitPending();
+        return graph;
+    }
+
+    void addPartsOf(Baseline parent) {
+        pending.add(parent);
+        visitPending();
+    }
+
+    private void visitPending() {
+        while (!pending.isEmpty()) {
+            Baseline parent = pending.remove();
+            List<@Nullable Object> values = parent.parts().values();
+            if (parent.parts().kind() != Parts.Kind.CLONE) {
+                for (int i = 0; i < values.size() && isComplete(); i++) {
+                    visit(values.get(i), parent.ownerOf(i));
+                }
+            }
+        }
+    }
+
+    private void visit(@Nullable Object value, @Nullable Field owner) {
+        bytes += VALUE_BYTES + contentBytes(value);
+        if (value == null || Values.isScalar(value) || !isComplete()) {
+            return;
+        }
+        Identity identity = new Identity(value);
+        Parts parts = baselines.containsKey(identity) || excluded.contains(identity) ? null : reader.read(value);
+        if (parts != null) {
+            Baseline baseline = new Baseline(value, owner, parts);
+            baselines.put(identity, baseline);
+            pending.add(baseline);
+            bytes += OBJECT_BYTES;
+        }
+    }
+
+    private static long contentBytes(@Nullable Object value) {
+        if (value instanceof String text) {
+            return text.length();
+        }
+        if (value == null || !value.getClass().isArray()) {
+            return 0;
+        }
+        // The baseline holds the content of an array a second time.
+        return 2L * Array.getLength(value) * (value instanceof byte[] ? 1 : Long.BYTES);
+    }
+
+    /** False if the walk has stopped at the size limit. */
+    boolean isComplete() {
+        return bytes <= maxBytes;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    Map<Identity, Baseline> baselines() {
+        return baselines;
+    }
+}

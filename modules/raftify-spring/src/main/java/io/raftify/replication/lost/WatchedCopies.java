@@ -1,0 +1,195 @@
+package io.raftify.replication.lost;
+
+import io.raftify.replication.isolation.PartsReader;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Holds a bounded number of copies, and decides when a change counts as lost. That decision uses no scope of a framework, so it is the
+ * same for a request, a message, a scheduled job and a plain thread. Thread-safe.
+ */
+final class WatchedCopies {
+
+    static final long MAX_BYTES = 8L * 1024 * 1024;
+
+    /** Each copy counts as at least this large, which limits their number. */
+    private static final long MIN_COPY_BYTES = MAX_BYTES / 1000;
+
+    private static final int SAMPLED_ELEMENTS = 100;
+
+    /** How long a changed copy must stay the same. Meanwhile another thread can change it further, or save it. */
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
+
+    /** How long code that is still running may take to save a change. */
+    private static final Duration MAX_UNSAVED = Duration.ofSeconds(30);
+
+    private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+    private final Supplier<PartsReader> reader;
+    private final LongSupplier nanoTime;
+
+    /** The oldest first. */
+    private final Deque<WatchedCopy> copies = new ConcurrentLinkedDeque<>();
+
+    WatchedCopies(Supplier<PartsReader> reader, LongSupplier nanoTime) {
+        this.reader = reader;
+        this.nanoTime = nanoTime;
+    }
+
+    void add(Object copy, Origin origin) {
+        Place place = origin.place();
+        if (!place.isWatched()) {
+            return;
+        }
+        ObjectGraph graph = ObjectGraph.of(copy, reader.get(), WatchedCopy.MAX_BYTES);
+        place.count(graph.bytes());
+        if (!graph.isComplete()) {
+            // An incomplete graph would keep all the objects that it has not counted.
+            place.reportTooLarge();
+            graph = ObjectGraph.of(firstElements(copy), reader.get(), WatchedCopy.MAX_BYTES);
+        }
+        WatchedCopy watched = new WatchedCopy(origin, graph, reader.get(), nanoTime.getAsLong());
+        if (graph.isComplete() && shrinkTo(MAX_BYTES - weightOf(watched), Origin::includesCurrentThread)) {
+            copies.add(watched);
+        }
+    }
+
+    private static List<?> firstElements(Object copy) {
+        Object content = copy instanceof Map<?, ?> map ? map.values() : copy;
+        return content instanceof Collection<?> elements
+                ? elements.stream().limit(SAMPLED_ELEMENTS).toList()
+                : List.of();
+    }
+
+    private static long weightOf(WatchedCopy copy) {
+        return Math.max(copy.bytes(), MIN_COPY_BYTES);
+    }
+
+    long bytes() {
+        return copies.stream().mapToLong(WatchedCopies::weightOf).sum();
+    }
+
+    /** Forgets the oldest unchanged copies among the selected ones. Returns whether that was enough. */
+    private boolean shrinkTo(long limit, Predicate<Origin> selected) {
+        long excess = bytes() - limit;
+        Iterator<WatchedCopy> oldest = copies.iterator();
+        while (excess > 0 && oldest.hasNext()) {
+            WatchedCopy copy = oldest.next();
+            if (selected.test(copy.origin())
+                    && !copy.wasChangedAtLastCheck()
+                    && check(copy).isEmpty()) {
+                oldest.remove();
+                excess -= weightOf(copy);
+            }
+        }
+        return excess <= 0;
+    }
+
+    /** Accepts the changes that the arguments of a command carry. */
+    void sent(String bean, List<@Nullable Object> arguments) {
+        if (copies.isEmpty()) {
+            return;
+        }
+        ObjectGraph graph = Attempts.get(() -> ObjectGraph.of(arguments.toArray(), reader.get(), MAX_BYTES))
+                .orElse(null);
+        if (graph == null || !graph.isComplete()) {
+            // The unread part of the arguments can hold any copy of this caller.
+            copies.removeIf(copy -> copy.origin().includesCurrentThread());
+            return;
+        }
+        for (WatchedCopy copy : copies) {
+            updateOrForget(copy, () -> copy.acceptObjects(graph.baselines().keySet()));
+        }
+        acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
+    }
+
+    /** Equal values can be a coincidence, so they count only for the latest copies that this caller has from the same bean. */
+    private void acceptValues(String bean, SentArguments arguments) {
+        long now = nanoTime.getAsLong();
+        long compared = 0;
+        Iterator<WatchedCopy> newest = copies.descendingIterator();
+        while (compared < WatchedCopy.MAX_BYTES && newest.hasNext()) {
+            WatchedCopy copy = newest.next();
+            if (copy.isOlderThan(MAX_UNSAVED, now)) {
+                return;
+            }
+            Origin origin = copy.origin();
+            if (origin.bean().equals(bean) && origin.includesCurrentThread()) {
+                compared += weightOf(copy);
+                updateOrForget(
+                        copy,
+                        () -> copy.acceptChanges(change -> arguments.carry(change) && origin.includesCurrentWork()));
+            }
+        }
+    }
+
+    /** An outdated baseline would cause a false warning. */
+    private void updateOrForget(WatchedCopy copy, Runnable update) {
+        if (!Attempts.run(update)) {
+            copies.remove(copy);
+        }
+    }
+
+    /** Reports the changes that nobody is likely to save, and makes room for new copies. */
+    synchronized void reportSettled() {
+        long now = nanoTime.getAsLong();
+        Supplier<Collection<StackTraceElement[]>> stacks = SingletonSupplier.of(WatchedCopies::otherStacks);
+        for (WatchedCopy copy : copies) {
+            WatchedCopy.Unsaved unsaved = check(copy).orElse(null);
+            if (unsaved != null) {
+                boolean quiet = now - unsaved.lastNanos() >= QUIET_PERIOD.toNanos();
+                boolean overdue = now - unsaved.firstNanos() >= MAX_UNSAVED.toNanos();
+                if (overdue || (quiet && !copy.origin().isInProgress(stacks))) {
+                    report(copy);
+                }
+            }
+        }
+        copies.removeIf(copy -> copy.isOlderThan(MAX_AGE, now) && !copy.wasChangedAtLastCheck());
+        shrinkTo(MAX_BYTES / 2, origin -> true);
+    }
+
+    /** Reports all changes at once, except those that another thread can still save. */
+    synchronized void reportFinished() {
+        Supplier<Collection<StackTraceElement[]>> stacks = SingletonSupplier.of(WatchedCopies::otherStacks);
+        for (WatchedCopy copy : copies) {
+            if (check(copy).isPresent() && !copy.origin().isInProgress(stacks)) {
+                report(copy);
+            }
+        }
+    }
+
+    synchronized void reportAllAndClear() {
+        copies.forEach(this::report);
+        copies.clear();
+    }
+
+    /** Checks again, because the caller can have saved the copy just before it finished. */
+    private void report(WatchedCopy copy) {
+        check(copy).ifPresent(unsaved -> {
+            copy.origin().place().report(unsaved.names());
+            updateOrForget(copy, () -> copy.acceptChanges(change -> true));
+        });
+    }
+
+    private Optional<WatchedCopy.Unsaved> check(WatchedCopy copy) {
+        return Attempts.get(() -> copy.check(nanoTime.getAsLong()));
+    }
+
+    private static Collection<StackTraceElement[]> otherStacks() {
+        Map<Thread, StackTraceElement[]> stacks = new HashMap<>(Thread.getAllStackTraces());
+        stacks.remove(Thread.currentThread());
+        return stacks.values();
+    }
+}

@@ -1,0 +1,126 @@
+package io.raftify.replication.lost;
+
+import io.raftify.replication.isolation.PartsReader;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** One returned copy, with the baselines of its objects. Thread-safe without a lock, so that no call waits for a check. */
+final class WatchedCopy {
+
+    static final long MAX_BYTES = 2L * 1024 * 1024;
+
+    /** The unsaved changes that the last check found, and when a check first saw them and last saw them differ. */
+    record Unsaved(Set<String> names, int fingerprint, long firstNanos, long lastNanos) {}
+
+    private final Origin origin;
+    private final PartsReader reader;
+    private final long returnedNanos;
+    private final Map<Identity, Baseline> baselines;
+    private final AtomicLong bytes;
+    private volatile @Nullable Unsaved unsaved;
+
+    WatchedCopy(Origin origin, ObjectGraph graph, PartsReader reader, long returnedNanos) {
+        this.origin = origin;
+        this.reader = reader;
+        this.returnedNanos = returnedNanos;
+        this.baselines = new ConcurrentHashMap<>(graph.baselines());
+        this.bytes = new AtomicLong(graph.bytes());
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    boolean isOlderThan(Duration age, long now) {
+        return now - returnedNanos > age.toNanos();
+    }
+
+    boolean wasChangedAtLastCheck() {
+        return unsaved != null;
+    }
+
+    /** Compares the copy with its baselines. Returns null if it has no unsaved change. */
+    @Nullable Unsaved check(long now) {
+        Set<String> names = new TreeSet<>();
+        int fingerprint = 0;
+        for (Baseline baseline : baselines.values()) {
+            for (Change change : baseline.changes(reader)) {
+                names.add(change.name());
+                fingerprint += change.fingerprint();
+            }
+        }
+        Unsaved found = unsaved;
+        if (names.isEmpty()) {
+            found = null;
+        } else if (found == null || found.fingerprint() != fingerprint) {
+            found = new Unsaved(names, fingerprint, found == null ? now : found.firstNanos(), now);
+        }
+        unsaved = found;
+        return found;
+    }
+
+    /** Accepts the changes of the objects that go to a command, and of the parts that were removed from them. */
+    void acceptObjects(Set<Identity> sent) {
+        Deque<Identity> pending = new ArrayDeque<>(0);
+        for (Identity identity : sent.size() < baselines.size() ? sent : baselines.keySet()) {
+            if (baselines.containsKey(identity) && sent.contains(identity)) {
+                pending.add(identity);
+            }
+        }
+        Set<Identity> visited = new HashSet<>();
+        while (!pending.isEmpty()) {
+            Identity identity = pending.remove();
+            Baseline baseline = baselines.get(identity);
+            if (baseline != null && visited.add(identity)) {
+                baseline.parts().values().forEach(part -> pending.add(new Identity(part)));
+                accept(baseline, change -> true);
+            }
+        }
+    }
+
+    /** Moves the selected changes into the baselines. A later change is then a new one. */
+    void acceptChanges(Predicate<Change> selected) {
+        baselines.values().forEach(baseline -> accept(baseline, selected));
+    }
+
+    private void accept(Baseline baseline, Predicate<Change> selected) {
+        List<Change> changes =
+                baseline.changes(reader).stream().filter(selected).toList();
+        if (changes.isEmpty()) {
+            return;
+        }
+        Baseline accepted = baseline;
+        for (Change change : changes) {
+            accepted = accepted.with(change);
+        }
+        baselines.put(new Identity(accepted.object()), accepted);
+        unsaved = null;
+        watchNewParts(accepted);
+    }
+
+    private void watchNewParts(Baseline parent) {
+        ObjectGraph added = new ObjectGraph(reader, MAX_BYTES - bytes.get(), baselines.keySet());
+        added.addPartsOf(parent);
+        if (added.isComplete()) {
+            baselines.putAll(added.baselines());
+            bytes.addAndGet(added.bytes());
+        } else {
+            origin.place().reportTooLarge();
+            baselines.clear();
+        }
+    }
+}
