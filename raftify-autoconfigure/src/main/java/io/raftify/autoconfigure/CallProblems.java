@@ -36,7 +36,10 @@ class CallProblems {
         if (rejected instanceof ProposalTooLargeException) {
             return refused(HttpStatus.CONTENT_TOO_LARGE, rejected);
         }
-        if (rejected instanceof UnsupportedArgumentException || rejected instanceof IdempotencyKeyReusedException) {
+        if (rejected instanceof IdempotencyKeyReusedException) {
+            return keyReused(rejected);
+        }
+        if (rejected instanceof UnsupportedArgumentException) {
             return refused(HttpStatus.UNPROCESSABLE_CONTENT, rejected);
         }
         return later("rejected", "Nothing was changed", rejected);
@@ -63,6 +66,17 @@ class CallProblems {
         return ResponseEntity.of(problem(
                         status, "refused", "Nothing was changed", "The same request will be refused again.", why))
                 .build();
+    }
+
+    private ResponseEntity<ProblemDetail> keyReused(RaftException why) {
+        ProblemDetail problem = problem(
+                HttpStatus.UNPROCESSABLE_CONTENT,
+                "refused",
+                "This key already has an outcome",
+                "This request did not run. An earlier request had the same key with other arguments. It may have taken effect, or may"
+                        + " have been refused. Repeat that request to get its outcome.",
+                why);
+        return ResponseEntity.of(problem).build();
     }
 
     private ResponseEntity<ProblemDetail> later(String type, String title, RaftException why) {

@@ -1,8 +1,9 @@
 package io.raftify.node;
 
 /**
- * The command was not applied: its {@link io.raftify.annotation.IdempotencyKey} was used before, with other arguments. The
- * caller has mixed two things up; a new key is needed for what is really another call.
+ * This call did not run, because its {@link io.raftify.annotation.IdempotencyKey} already has an outcome from a call with other
+ * arguments. That call may have taken effect, or may have been refused. Send the original arguments to get its outcome. Another key
+ * could run the operation twice, so use one only for a different operation.
  */
 public class IdempotencyKeyReusedException extends ProposalRejectedException {
 

@@ -167,12 +167,12 @@ class CommandDeclarationsTests {
     }
 
     @Test
-    void aPromiseThatCannotBeHandedOut() {
-        String problem = "is a promise of a kind that cannot be handed out";
+    void anUnsupportedFutureOrPublisher() {
+        String problem = "is a type of future that raftify cannot create";
         fails(context(FutureCommand.class), problem, "Change the type of the result");
         fails(context(OwnFutureCommand.class), problem, "Change the type of the result");
-        fails(context(PublisherCommand.class), problem, "Change the type of the result");
-        fails(context(FlowCommand.class), problem, "Change the type of the result");
+        fails(context(PublisherCommand.class), "can deliver several values", "Change the type of the result");
+        fails(context(FlowCommand.class), "can deliver several values", "Change the type of the result");
     }
 
     @Test

@@ -181,7 +181,7 @@ class FindingsTests {
                 """);
 
         assertThat(failure(checking(DeterminismCheck.FAIL, app.context("Log"))))
-                .contains("It runs in the deserialization of Stamp.");
+                .contains("It runs in every member that rebuilds an object of Stamp from the log or a snapshot.");
     }
 
     @Test

@@ -99,6 +99,7 @@ class JpaAdviceTests {
     void aReferenceNeedsNoAnnotationAndAPartMayReferToItsOwnRoot(CapturedOutput output) throws IOException {
         assertThat(start(REPOSITORIES + UNMAPPED, output, true))
                 .contains("Book.editor refers to an entity", "also Chapter.guest")
+                .contains("no foreign key", "that the entity exists", "nothing refers to it", "migration script")
                 .doesNotContain("Chapter.book", "Book.chapters");
     }
 

@@ -415,7 +415,7 @@ public final class Calls {
                                             + " applied, and from then on it is not."));
                 case KEY_REUSED ->
                     fail(new IdempotencyKeyReusedException(
-                            "Not applied: its idempotency key was used before, with other arguments. Use a new key."));
+                            "This call did not run: its idempotency key already has an outcome, from a call with other arguments. That call may have taken effect, or may have been refused. Send the original arguments to get its outcome. Another key could run the operation twice, so use one only for a different operation."));
                 case KEYS_FULL ->
                     fail(
                             new OverloadedException(

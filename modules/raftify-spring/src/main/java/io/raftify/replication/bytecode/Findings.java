@@ -52,7 +52,7 @@ final class Findings {
         boolean ofBean = reach.state().isOfABean(method);
         String owner = entry.owner().getSimpleName();
         String name = entry.name().startsWith("<")
-                ? "the deserialization of " + owner
+                ? "every member that rebuilds an object of " + owner + " from the log or a snapshot"
                 : owner + "." + entry.name() + Code.parameters(entry.descriptor());
         boolean isEntry = ofBean && method.signature().equals(entry.name() + entry.descriptor());
         return new Finding.Place(

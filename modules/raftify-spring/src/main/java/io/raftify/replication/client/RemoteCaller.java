@@ -248,7 +248,7 @@ final class RemoteCaller {
             if (left.isNegative()) {
                 throw new OutcomeUnknownException(
                         "The outcome of the " + method + " can no longer be resolved, because the"
-                                + " members may have dropped its key. Read the state, or give the command an @IdempotencyKey.");
+                                + " members may have dropped its key. Read the state to learn whether it ran, because another call could run it twice.");
             }
             Duration limit = left.compareTo(timeout) < 0 ? left : timeout;
             Answer answer = Waiting.await(sender.apply(limit), limit, OutcomeUnknownException::new);

@@ -26,7 +26,7 @@ final class UnknownCalls {
         if (resend == null) {
             throw new OutcomeUnknownException("The outcome of command " + id
                     + " cannot be resolved here: a client resolves only its own recent commands."
-                    + " Read the state, or give the command an @IdempotencyKey and call it again.");
+                    + " Read the state to learn whether it ran. Call it again only if the first call had an @IdempotencyKey, and pass the same key.");
         }
         return resend.call();
     }

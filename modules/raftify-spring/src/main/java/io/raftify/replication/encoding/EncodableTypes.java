@@ -196,7 +196,7 @@ final class EncodableTypes {
 
     private static @Nullable String classProblem(ValueType type, Class<?> raw) {
         if (raw == Object.class) {
-            return "Object does not say what is in it; declare the actual type, or an interface that its values implement";
+            return "Object does not say what is in it; for parsed JSON, such as a Map<String, Object>, keep the JSON text in a String instead, and parse it where you read it; for other values, declare their class, or an interface of your own that they implement";
         }
         if (raw.isInterface() || Modifier.isAbstract(raw.getModifiers())) {
             return name(type) + " is " + (raw.isInterface() ? "an interface" : "abstract")

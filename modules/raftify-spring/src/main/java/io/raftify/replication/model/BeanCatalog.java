@@ -131,7 +131,7 @@ public final class BeanCatalog {
                                     ? "Make one of them of a class of its own that extends "
                                             + bean.type().getSimpleName() + " and overrides " + signature
                                             + " and every other command with @ReplicatedCommand and another name."
-                                    : "Give one of the two another name.")
+                                    : "Give one of the two another name. If one is already deployed, keep its name, because the log stores it.")
                             + (earlier.method().equals(method.method())
                                     ? " In a class that several beans share, name the command \"{bean}."
                                             + method.method().getName() + "\": each bean then has its own."

@@ -85,11 +85,11 @@ public record ResultForm(
                     + " 'suspend', and return the value itself");
         }
         if (isPublisher(raw)) {
-            return Optional.of(type + " is a promise of a kind that cannot be handed out, since a call has one result;"
+            return Optional.of(type + " can deliver several values, but a call has only one result;"
                     + " return a CompletableFuture or a Mono, for example of a list");
         }
         return Future.class.isAssignableFrom(raw) || CompletionStage.class.isAssignableFrom(raw)
-                ? Optional.of(type + " is a promise of a kind that cannot be handed out; return a CompletableFuture")
+                ? Optional.of(type + " is a type of future that raftify cannot create for the caller; return a CompletableFuture")
                 : Optional.empty();
     }
 

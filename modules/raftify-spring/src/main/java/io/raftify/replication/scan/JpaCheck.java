@@ -51,7 +51,7 @@ final class JpaCheck {
                 "is the inverse side of a relation (mappedBy): it stays empty unless your code fills it. If its objects have a repository, remove the field and ask that repository. If they are parts of this entity, fill the field and remove the attribute."),
         REFERENCE(
                 "",
-                "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up."),
+                "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up. An id has no foreign key, so check in the saving command that the entity exists, and in the deleting command that nothing refers to it. Also check each unique index in the saving command: the start cannot see one that only a migration script declares."),
         VERSION(
                 "Version",
                 "has @Version, which is ignored, so a stale copy can overwrite a newer one. Compare and increment the version in save, and remove the annotation."),

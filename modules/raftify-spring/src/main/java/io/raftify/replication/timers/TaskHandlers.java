@@ -197,7 +197,7 @@ public final class TaskHandlers {
         return bean.refused(
                 method,
                 "The name '" + task + "' is also used by a command, timer or effect of bean '" + otherBean + "'.",
-                "Rename one of the two.");
+                "Rename one of the two. If one is already deployed, keep its name, because stored data refers to it.");
     }
 
     /** Finds the timers. Returns the table as a replicated bean, or nothing if there is no handler: such an application stores no table. */
