@@ -183,13 +183,24 @@ enum Cause {
     UNREPLICATED_FIELD(
             Kind.UNREPLICATED,
             "changes a field that is not replicated",
-            "a restart loses the change. A queue that only feeds other threads should become CommandContext.publish.",
+            "a restart loses the change.",
             "Mark {} @ReplicatedState."),
     UNREPLICATED_OBJECT(
             Kind.UNREPLICATED,
             "changes an object that is not replicated",
             "a restart loses the change.",
             "Keep that data in a @ReplicatedState field, and change it in a @ReplicatedCommand of its bean."),
+    UNREPLICATED_QUEUE(
+            Kind.UNREPLICATED,
+            "feeds a queue that is not replicated",
+            "a member that loads a snapshot skips the commands before it, so its queue lacks their elements.",
+            "If only commands and queries use {}, keep it in a @ReplicatedState field. If other code consumes it, replace it. "
+                    + Cause.USE_EVENTS),
+    SINK(
+            Kind.UNREPLICATED,
+            "feeds a sink or publisher",
+            "a member that loads a snapshot skips the commands before it, so its subscribers miss their values.",
+            Cause.USE_EVENTS),
     QUERY_WRITE(
             Kind.LOCAL_CHANGE,
             "changes the replicated state in a query",
@@ -271,6 +282,10 @@ enum Cause {
 
     /** Precedes the calls that are not well known, and so never fail a start with {@code check=fail}. */
     private static final String FURTHER = "";
+
+    private static final String USE_EVENTS =
+            "Call CommandContext.publish(event), and pass the event on in an @EventListener. Also listen for Resync, and then reload"
+                    + " with a query. For work that must happen, schedule a @LeaderEffect.";
 
     private final Kind kind;
     private final String what;

@@ -42,6 +42,14 @@ final class Findings {
         }
     }
 
+    /** Adds a finding that fails no start, and does not change how the command is applied. */
+    void advise(Cause cause, Site site, String detail) {
+        Finding.Place place = placeOf(site, cause.kind());
+        if (place != null) {
+            found.add(new Finding(place, cause.problem(detail), Finding.Grade.ADVICE));
+        }
+    }
+
     /** Null if findings of that kind are suppressed there. */
     Finding.@Nullable Place placeOf(Site site, Deterministic.Kind kind) {
         Signature entry = reach.entryTo(site, kind);

@@ -44,6 +44,7 @@ final class Rules {
         DefaultTexts texts = new DefaultTexts(commands);
         WriteRule writes = new WriteRule(commands, inCommands);
         commands.sites().forEach(site -> writes.checkInCommand(site, texts));
+        commands.calls().forEach(new SinkRule(commands, inCommands)::check);
         return needsGrading() ? gradedBy(withoutExtensions().checkCommands()) : List.copyOf(found);
     }
 
@@ -63,7 +64,11 @@ final class Rules {
     }
 
     private boolean needsGrading() {
-        return commands.isExtended() && !found.stream().allMatch(Finding::isDirect);
+        return commands.isExtended() && found.stream().anyMatch(Rules::isIndirect);
+    }
+
+    private static boolean isIndirect(Finding finding) {
+        return finding.grade() == Finding.Grade.INDIRECT;
     }
 
     private Rules withoutExtensions() {
@@ -72,9 +77,9 @@ final class Rules {
 
     /** An indirect finding is advice, unless the rules also make it without their {@linkplain Reach#isExtended extensions}. */
     private List<Finding> gradedBy(List<Finding> established) {
-        Set<Mistake> known = new HashSet<>(established.stream().map(Mistake::of).toList());
+        Set<Mistake> known = new HashSet<>(established.stream().filter(each -> each.isDirect() || isIndirect(each)).map(Mistake::of).toList());
         return found.stream()
-                .map(each -> each.isDirect() || known.contains(Mistake.of(each)) ? each : each.asAdvice())
+                .map(each -> !isIndirect(each) || known.contains(Mistake.of(each)) ? each : each.asAdvice())
                 .toList();
     }
 

@@ -31,6 +31,8 @@ record WriteRule(Reach reach, Findings findings) {
     private static final Pattern LOOKS_UP =
             Pattern.compile("java/\\S+(Map|List|ThreadLocal|Reference) (get|computeIfAbsent)");
 
+    private static final Pattern ENQUEUES = Pattern.compile("\\S+(Queue|Deque) (add|offer|push|put)");
+
     void checkInCommand(Site site, DefaultTexts texts) {
         Write write = writeAt(site);
         storedBy(site, write).forEach(value -> texts.check(value, findings));
@@ -45,7 +47,11 @@ record WriteRule(Reach reach, Findings findings) {
                             && (site.opcode() == Opcodes.PUTSTATIC
                                     || reach.state().isOfABean(root))
                             && findings.own().contains(site);
-                    if (reach.state().isOfABean(root) && reach.state().isOfABean(site.code())) {
+                    if (site instanceof Call call && call.is(ENQUEUES)) {
+                        findings.add(Cause.UNREPLICATED_QUEUE, site, write.describe(nameOf(root)), basic);
+                    } else if (site instanceof Call call && SinkRule.emits(call)) {
+                        findings.add(Cause.SINK, site, write.describe(nameOf(root)), basic);
+                    } else if (reach.state().isOfABean(root) && reach.state().isOfABean(site.code())) {
                         findings.add(Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
                     } else {
                         findings.add(Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
