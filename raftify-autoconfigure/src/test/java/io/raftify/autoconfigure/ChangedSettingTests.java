@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
@@ -36,6 +37,8 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.util.FileSystemUtils;
@@ -43,6 +46,7 @@ import org.springframework.util.FileSystemUtils;
 /** Real members, while a setting that a command reads is changed without any other step. No result shows the difference. */
 @NullMarked
 @Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
 class ChangedSettingTests {
 
     private static final ConditionFactory PATIENTLY = await().atMost(Duration.ofSeconds(60));
@@ -112,12 +116,15 @@ class ChangedSettingTests {
     }
 
     @Test
-    void settingThatNoCommandReadsOrThatAlwaysDifferedDoesNotCount() {
+    void settingThatNoCommandReadsOrThatAlwaysDifferedDoesNotCount(CapturedOutput output) {
         deploy(first, "shop.greeting=Welcome", "shop.till=another");
 
         payEverywhere(0);
 
         assertFinished();
+        assertThat(output.getAll())
+                .contains("Ledger.till, which has always differed")
+                .doesNotContain("Ledger.fee, which", "Ledger.greeting, which");
     }
 
     @Test

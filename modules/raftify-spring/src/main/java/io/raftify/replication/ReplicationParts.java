@@ -208,7 +208,7 @@ final class ReplicationParts {
     /** Finds and analyzes the beans, and announces them to the other members. Calls are accepted from then on. */
     void start() {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
-        BeanCatalog.Contents found = discovery.discover();
+        BeanCatalog.Contents found = discovery.discover(deployments.isEnabled());
         retired = RetiredBeans.of(beanFactory, found.beans());
 
         exits.begin(found.beans(), beanFactory);

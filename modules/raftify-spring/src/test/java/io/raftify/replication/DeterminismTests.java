@@ -138,6 +138,7 @@ class DeterminismTests {
     private static ApplicationContextRunner context(DeterminismCheck check, Class<?> bean) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+                .withPropertyValues("raftify.deployment.standby=false")
                 .withUserConfiguration(ReplicationConfiguration.class)
                 .withBean(
                         ReplicationSettings.class,

@@ -44,6 +44,9 @@ public interface Application {
     /** Whether every value of the type is deeply immutable. */
     boolean isImmutable(ResolvableType type);
 
+    /** Whether this member stands by if its build computes another state than the leader's. */
+    boolean hasStandbys();
+
     boolean isMock(Object object);
 
     /** Whether the clock returns the command's time inside a command. */

@@ -134,6 +134,12 @@ enum Cause {
             "depends on a property",
             "its value may differ between members, or after a restart.",
             "Keep the value in a @ReplicatedState field, and set it with a command of its own. If it never differs, mark the method that copies it @Deterministic(\"why\")."),
+    BUILD_SETTING(
+            Kind.ENVIRONMENT,
+            "reads a property",
+            "a change of it counts as another build, but only after all members have run this code with the same value.",
+            "Give every member the same value, and deploy a change like an edit of the code. Keep reading it in the command, so that"
+                    + " a retry after a change has the same arguments."),
     MACHINE(
             Kind.ENVIRONMENT,
             "asks about its process or machine",

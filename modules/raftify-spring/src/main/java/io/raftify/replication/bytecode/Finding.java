@@ -15,7 +15,9 @@ public record Finding(Place place, Problem problem, Grade grade) {
         /** It fails only with {@code strict}. */
         INDIRECT,
         /** It never fails, because a release has started such code with {@code strict}. Every new or wider check has this grade. */
-        ADVICE
+        ADVICE,
+        /** Advice in place of a direct finding. Like that finding, it is logged, but not shown in the status. */
+        DIRECT_ADVICE
     }
 
     /**

@@ -38,8 +38,15 @@ final class Findings {
         Finding.Place place = placeOf(site, cause.kind());
         if (place != null) {
             sites.computeIfAbsent(cause.kind(), none -> new ArrayList<>()).add(site);
-            found.add(new Finding(place, cause.problem(detail), basic ? Finding.Grade.DIRECT : Finding.Grade.INDIRECT));
+            found.add(new Finding(place, cause.problem(detail), gradeOf(cause, basic)));
         }
+    }
+
+    private static Finding.Grade gradeOf(Cause cause, boolean basic) {
+        if (cause == Cause.BUILD_SETTING) {
+            return basic ? Finding.Grade.DIRECT_ADVICE : Finding.Grade.ADVICE;
+        }
+        return basic ? Finding.Grade.DIRECT : Finding.Grade.INDIRECT;
     }
 
     /** Adds a finding that fails no start, and does not change how the command is applied. */

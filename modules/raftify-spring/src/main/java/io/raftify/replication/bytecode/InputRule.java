@@ -33,6 +33,7 @@ import org.springframework.beans.factory.annotation.Value;
 final class InputRule {
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
+    private static final Set<Cause> SETTINGS = Set.of(Cause.PROPERTY, Cause.COPIED_SETTING);
     private static final Set<Cause> EXTERNAL = Set.of(Cause.IO, Cause.EVENT, Cause.GENERATED);
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
 
@@ -51,6 +52,7 @@ final class InputRule {
     private final Reach reach;
     private final Findings findings;
     private final Settings settings;
+    private final SettingValues settingValues;
     private final OwnCode own;
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
@@ -59,6 +61,7 @@ final class InputRule {
         this.reach = reach;
         this.findings = findings;
         this.settings = settings;
+        this.settingValues = new SettingValues(reach, settings);
         this.own = findings.own();
     }
 
@@ -110,7 +113,7 @@ final class InputRule {
                 findings.add(Cause.ACCESS_ORDER, call, call.describe());
             }
             settings.copierOf(call)
-                    .ifPresent(copier -> findings.add(Cause.COPIED_SETTING, call, "a variable of a lambda"));
+                    .ifPresent(copier -> report(Cause.COPIED_SETTING, call, "a variable of a lambda", false));
             HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
         } else if (field != null && !reach.state().contains(field) && !site.isAssignment()) {
             checkRead(site, field);
@@ -130,10 +133,18 @@ final class InputRule {
                 && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(reach.state()::isOfABean))
                 && own.contains(call);
         if (!printsToConsole(call)) {
-            findings.add(cause, call, call.describe(), basic);
+            report(cause, call, call.describe(), basic);
         }
         if (EXTERNAL.contains(cause)) {
             external.add(call);
+        }
+    }
+
+    private void report(Cause cause, Site site, String detail, boolean basic) {
+        if (SETTINGS.contains(cause) && settingValues.isDeployable(site)) {
+            findings.add(Cause.BUILD_SETTING, site, detail, basic);
+        } else {
+            findings.add(cause, site, detail, basic);
         }
     }
 
@@ -418,12 +429,12 @@ final class InputRule {
         if (settings.isProperty(field)) {
             boolean basic =
                     field.isAnnotationPresent(Value.class) && reach.state().isOfABean(field) && own.contains(read);
-            findings.add(Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
+            report(Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
         } else if (copier.isPresent()) {
-            findings.add(
+            report(
                     Cause.COPIED_SETTING,
                     read,
-                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false));
+                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false), false);
         } else if (BeanUtils.isSimpleValueType(field.getType())
                 && !reach.state().isStreamed(field)) {
             settings.initialValues(field)

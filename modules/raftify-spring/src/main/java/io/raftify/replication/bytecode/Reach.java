@@ -20,7 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The code that all commands, or all queries, of an application can run, with its calls in both directions. */
 @NullMarked
@@ -93,8 +96,19 @@ final class Reach {
     }
 
     private Map<Node, Node> reachedWithout(Predicate<Code> skipped) {
+        return reachedFrom(entries, skipped);
+    }
+
+    /** Maps an instruction to the nearest accepted entry point that runs it without passing a skipped method. */
+    Function<Site, Optional<Signature>> entriesTo(Predicate<Signature> accepted, Predicate<Code> skipped) {
+        SingletonSupplier<Map<Node, Node>> callerOf =
+                SingletonSupplier.of(() -> reachedFrom(entries.stream().filter(accepted).toList(), skipped));
+        return site -> Optional.ofNullable(rootOf(site, callerOf.obtain()));
+    }
+
+    private Map<Node, Node> reachedFrom(Collection<Signature> roots, Predicate<Code> skipped) {
         return Walk.withPredecessors(
-                entries,
+                roots,
                 node -> successors(node).filter(next -> {
                     Node method = next instanceof CallGraph.Callback callback ? callback.creator() : next;
                     return !(method instanceof Body body && skipped.test(code(body)));
@@ -192,6 +206,10 @@ final class Reach {
     @Nullable Signature entryTo(Site site, Deterministic.Kind kind) {
         Map<Node, Node> callerOf =
                 reported.computeIfAbsent(kind, unused -> reachedWithout(code -> code.isReviewed(kind)));
+        return rootOf(site, callerOf);
+    }
+
+    private @Nullable Signature rootOf(Site site, Map<Node, Node> callerOf) {
         Node node = nodes.get(site.instruction());
         while (node != null && !node.equals(callerOf.get(node))) {
             node = callerOf.get(node);

@@ -1,6 +1,10 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.LdcInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.temporal.Temporal;
@@ -8,6 +12,7 @@ import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -46,9 +51,52 @@ final class SettingValues {
     /** The fields whose content a command goes through in order. */
     private final Set<Field> iterated = new HashSet<>();
 
+    private final Function<Site, Optional<Signature>> deserializations;
+
     SettingValues(Reach reach, Settings settings) {
         this.reach = reach;
         this.settings = settings;
+        this.deserializations = reach.entriesTo(entry -> !entry.virtual(), none -> false);
+    }
+
+    /**
+     * Whether a deployment can safely change the setting that the instruction reads. That needs standbys, and {@link #read} must have
+     * the value. It never holds in the constructor of a value, which would alter stored data.
+     */
+    boolean isDeployable(Site read) {
+        if (!reach.application().hasStandbys() || deserializations.apply(read).isPresent()) {
+            return false;
+        }
+        if (read instanceof Call call) {
+            return call.is(LOOKS_UP) ? hasConstantName(call) : call.isLater() && isHeldAsSetting(call);
+        }
+        Field field = reach.field(read);
+        return field != null && valueOf(field) != null;
+    }
+
+    private boolean hasConstantName(Call lookup) {
+        return !lookup.isLater()
+                && !lookup.passed().isEmpty()
+                && new Trace(reach, lookup.passed().get(0)).origins(none -> false).stream().allMatch(this::isConstantOrPassedOn);
+    }
+
+    /** The trace continues from a parameter to the callers, unless the value can also come from outside. */
+    private boolean isConstantOrPassedOn(Site origin) {
+        Code method = origin.code();
+        return origin.instruction() instanceof LdcInsnNode
+                || (origin.instruction() instanceof VarInsnNode
+                        && reach.isOnlyCalledDirectly(method.sites().get(0))
+                        && reach.callers(method).stream().noneMatch(Call::isLater));
+    }
+
+    /** Whether a field holds a lambda of that class and interface, so that its variables are a part of the field's value. */
+    private boolean isHeldAsSetting(Call lambda) {
+        String prefix = lambda.code().owner().name.replace('/', '.') + "$$";
+        Type implemented = Type.getReturnType(((InvokeDynamicInsnNode) lambda.instruction()).desc);
+        return reach.objects().usedFields().stream()
+                .filter(field -> Type.getType(field.getType()).equals(implemented))
+                .filter(field -> reach.holdsOnly(field, held -> held.getClass().getName().startsWith(prefix)))
+                .anyMatch(field -> valueOf(field) != null);
     }
 
     /** By the name of a field or property. */

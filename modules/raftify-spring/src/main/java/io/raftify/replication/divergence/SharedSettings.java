@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,9 @@ public final class SharedSettings {
     private final Map<String, Integer> own = new TreeMap<>();
 
     private final Map<String, Integer> shared = new TreeMap<>();
+
+    /** The settings that the log has named as differing between members. */
+    private final Set<String> differing = new HashSet<>();
 
     /** What the file held at the start. */
     private final SettingsReport stored;
@@ -139,6 +143,7 @@ public final class SharedSettings {
                 shared.putIfAbsent(name, value);
             }
         });
+        reports.forEach(this::logDifferences);
         if (!shared.equals(before)) {
             unsaved = true;
             announce(member);
@@ -147,6 +152,21 @@ public final class SharedSettings {
         if (file != null && !shared.isEmpty() && (unsaved || !Files.exists(file))) {
             save(file);
         }
+    }
+
+    private void logDifferences(SettingsReport peer) {
+        if (peer.getCode() != code) {
+            return;
+        }
+        own.forEach((name, value) -> {
+            if (!shared.containsKey(name) && peer.getOwnOrDefault(name, value) != value && differing.add(name)) {
+                log.warn(
+                        "Commands read the setting {}, which has always differed between the members that run this code. It does not"
+                                + " count as a part of the build, so members can diverge. If it affects the state or a result, give"
+                                + " every member the same value, and change raftify.deployment.revision in that deployment.",
+                        name);
+            }
+        });
     }
 
     private void adopt(long identity, Runnable changed) {

@@ -93,11 +93,12 @@ public final class BeanDiscovery {
     /**
      * Finds the beans and the task handlers, and registers the beans' state.
      *
+     * @param standbys whether this member stands by if its build computes another state than the leader's
      * @throws ReplicatedBeanException if a bean cannot be replicated as it stands
      */
-    public BeanCatalog.Contents discover() {
+    public BeanCatalog.Contents discover(boolean standbys) {
         ModelCheck.checkConverters(beanFactory);
-        BeanCatalog.Contents found = find();
+        BeanCatalog.Contents found = find(standbys);
         Map<String, ReplicatedBean> byName = new TreeMap<>();
         found.beans().forEach(bean -> byName.put(bean.name(), bean));
         proxied.refuseAllBut(found.beans().stream().map(ReplicatedBean::target).toList(), byName.keySet());
@@ -111,7 +112,7 @@ public final class BeanDiscovery {
         return found;
     }
 
-    private BeanCatalog.Contents find() {
+    private BeanCatalog.Contents find(boolean standbys) {
         BeanCatalog.Contents found = new BeanCatalog.Contents();
         ApplicationAnalysis analysis = new ApplicationAnalysis(files, StreamedState.class);
         BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
@@ -147,7 +148,7 @@ public final class BeanDiscovery {
             }
         }
         refusals.attempt(() -> {
-            ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()));
+            ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()), standbys);
             bytecode.checkTogether(objects, scanned.keySet(), found.beans(), refusals);
             noteUnreadCode(analysis.unread());
             report(objects, scanned.keySet(), found.beans(), analysis);
@@ -210,22 +211,22 @@ public final class BeanDiscovery {
                 .forEach(command -> distrusted.put(command.command(), how));
     }
 
-    /** The commands that run code with a finding. Known after {@link #discover()}. */
+    /** The commands that run code with a finding. Known after {@link #discover}. */
     public Set<Method> doubtfulCommands() {
         return doubtfulCommands;
     }
 
-    /** By name, the commands whose effect on a follower may not be the leader's. Known after {@link #discover()}. */
+    /** By name, the commands whose effect on a follower may not be the leader's. Known after {@link #discover}. */
     public Map<String, Distrust> distrustedCommands() {
         return Map.copyOf(distrusted);
     }
 
-    /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover()}. */
+    /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover}. */
     public Map<String, String> settingValues() {
         return settingValues;
     }
 
-    /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover()}. */
+    /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover}. */
     public @Nullable Set<Field> fieldsOfOtherCode() {
         return fieldsOfOtherCode;
     }

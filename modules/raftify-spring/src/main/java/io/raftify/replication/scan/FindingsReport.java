@@ -86,7 +86,7 @@ final class FindingsReport {
         return switch (finding.grade()) {
             case DIRECT -> level == DeterminismCheck.STRICT || level == DeterminismCheck.FAIL;
             case INDIRECT -> level == DeterminismCheck.STRICT;
-            case ADVICE -> false;
+            case ADVICE, DIRECT_ADVICE -> false;
         };
     }
 
@@ -150,7 +150,7 @@ final class FindingsReport {
     /** Null if all findings are direct. */
     synchronized @Nullable String warning() {
         return warned.stream()
-                .filter(finding -> !finding.isDirect())
+                .filter(finding -> !finding.isDirect() && finding.grade() != Finding.Grade.DIRECT_ADVICE)
                 .findFirst()
                 .map(first -> first.text()
                         + (warned.size() > 1
