@@ -13,6 +13,8 @@ import java.lang.annotation.Target;
  *
  * <p>Name the kind that you have reviewed in {@link #ignore()}, so that a later mistake of another kind is still reported.
  *
+ * <p>On the constructor of an entity, it does not hide the advice for a command that creates the entity with a time or a random value.
+ *
  * <p>It changes nothing at run time, and silences no refusal: a command that is called past its proxy stays refused.
  */
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR})

@@ -662,12 +662,15 @@ final class NonDeterministicBeans {
     }
 
     static class Stamped {
+        private static String lastId = "";
+
         private String id;
         private long made;
 
         Stamped() {
             this.id = UUID.randomUUID().toString();
             this.made = 1;
+            lastId = id;
         }
     }
 

@@ -47,6 +47,9 @@ public interface Application {
     /** Whether this member stands by if its build computes another state than the leader's. */
     boolean hasStandbys();
 
+    /** Whether deserialization sets this field of the class after its constructor has run. */
+    boolean overwrites(Class<?> type, Field field);
+
     boolean isMock(Object object);
 
     /** Whether the clock returns the command's time inside a command. */

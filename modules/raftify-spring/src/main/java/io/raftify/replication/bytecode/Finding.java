@@ -41,7 +41,12 @@ public record Finding(Place place, Problem problem, Grade grade) {
      * @param why the consequence, as a sentence that continues after a colon
      * @param remedy what to change. Problems with the same remedy have the same cause
      */
-    public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {}
+    public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {
+
+        Problem withHint(String hint) {
+            return new Problem(kind, what, detail, why, remedy + " " + hint);
+        }
+    }
 
     /** The place, the problem, its consequence and its remedy. */
     public String text() {

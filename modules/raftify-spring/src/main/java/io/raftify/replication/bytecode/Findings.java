@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ final class Findings {
     private final OwnCode own;
     private final List<Finding> found;
     private final Map<Deterministic.Kind, List<Site>> sites = new EnumMap<>(Deterministic.Kind.class);
+
+    private final Map<Deterministic.Kind, Function<Site, Optional<Signature>>> commands = new EnumMap<>(Deterministic.Kind.class);
 
     /** @param found receives the findings */
     Findings(Reach reach, List<Finding> found) {
@@ -57,12 +62,34 @@ final class Findings {
         }
     }
 
+    /** Gives advice if a command runs the call, and only {@code @Deterministic} on the constructor of a value hides that. */
+    void adviseIfCreatedByCommand(Cause cause, Call call, String detail) {
+        Signature command = commandTo(call, cause.kind()).orElse(null);
+        if (command != null && !KotlinDefaults.isNeverEvaluated(reach, call)) {
+            Finding.Problem problem = cause.problem(detail)
+                    .withHint("@Deterministic on a constructor does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
+            found.add(new Finding(placeOf(call, command), problem, Finding.Grade.ADVICE));
+        }
+    }
+
+    private Optional<Signature> commandTo(Site site, Deterministic.Kind kind) {
+        Predicate<Code> suppresses = code -> code.isReviewed(kind)
+                && !(code.name().equals("<init>") && reach.state().isOfABeanOrValue(code));
+        return commands.computeIfAbsent(kind, unused -> reach.entriesTo(Signature::virtual, suppresses)).apply(site);
+    }
+
     /** Null if findings of that kind are suppressed there. */
     Finding.@Nullable Place placeOf(Site site, Deterministic.Kind kind) {
         Signature entry = reach.entryTo(site, kind);
         if (entry == null || KotlinDefaults.isNeverEvaluated(reach, site)) {
             return null;
         }
+        // Deserialization may overwrite a time or an id, so a command that keeps it is the one to name.
+        boolean varies = kind == Deterministic.Kind.CLOCK || kind == Deterministic.Kind.RANDOM;
+        return placeOf(site, varies && !entry.virtual() ? commandTo(site, kind).orElse(entry) : entry);
+    }
+
+    private Finding.Place placeOf(Site site, Signature entry) {
         Code method = site.code();
         boolean ofBean = reach.state().isOfABean(method);
         String owner = entry.owner().getSimpleName();

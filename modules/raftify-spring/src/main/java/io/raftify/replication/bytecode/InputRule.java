@@ -33,6 +33,7 @@ import org.springframework.beans.factory.annotation.Value;
 final class InputRule {
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
+    private static final Set<Cause> INITIAL_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.DEFAULT_ZONE, Cause.LOCALE);
     private static final Set<Cause> SETTINGS = Set.of(Cause.PROPERTY, Cause.COPIED_SETTING);
     private static final Set<Cause> EXTERNAL = Set.of(Cause.IO, Cause.EVENT, Cause.GENERATED);
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
@@ -143,6 +144,12 @@ final class InputRule {
     private void report(Cause cause, Site site, String detail, boolean basic) {
         if (SETTINGS.contains(cause) && settingValues.isDeployable(site)) {
             findings.add(Cause.BUILD_SETTING, site, detail, basic);
+        } else if (INITIAL_VALUES.contains(cause) && site instanceof Call call) {
+            if (reach.entryTo(call, cause.kind()) == null || OverwrittenValues.isOverwritten(reach, call, cause.kind())) {
+                findings.adviseIfCreatedByCommand(cause, call, detail);
+            } else {
+                findings.add(cause, call, detail, basic);
+            }
         } else {
             findings.add(cause, site, detail, basic);
         }
@@ -174,7 +181,7 @@ final class InputRule {
                 .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC
                         || Stream.ofNullable(reach.field(origin)).anyMatch(reach::isLongLived));
         if (outlivesTheCommand && !LoggedValues.isOnlyLogged(reach, call)) {
-            findings.add(Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
+            report(Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
         }
     }
 

@@ -20,7 +20,7 @@ final class LoggedValues {
             "org/apache/(commons/logging/Log|logging/log4j/Logger) ",
             "java/(util/logging/|lang/System\\$)Logger ",
             "org/springframework/core/log/LogAccessor "));
-    private static final Pattern CHECKS_FOR_NULL = Pattern.compile("kotlin/jvm/internal/Intrinsics checkNotNull");
+    static final Pattern CHECKS_FOR_NULL = Pattern.compile("kotlin/jvm/internal/Intrinsics checkNotNull");
     private static final Pattern FILLS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC put");
     private static final Pattern READS_LOG_CONTEXT = Pattern.compile("org/slf4j/MDC get");
 
@@ -67,20 +67,25 @@ final class LoggedValues {
                     && reach.callers(user.code()).stream()
                             .allMatch(call -> !call.isLater() && resultIsOnlyLogged(call));
         }
-        boolean arithmetic = opcode >= Opcodes.IADD && opcode <= Opcodes.I2S;
-        if (operand == 1 && DIVISIONS.contains(opcode)) {
-            // It throws only on the members that have a zero.
-            return false;
+        return opcode == Opcodes.CHECKCAST || (onlyComputes(user, operand) && resultIsOnlyLogged(user));
+    }
+
+    /** Whether the operand affects nothing but the result of the instruction. */
+    static boolean onlyComputes(Site user, int operand) {
+        if (user instanceof Call call) {
+            return call.is(COMPUTES) && (!call.isLater() || call.owner().endsWith("StringConcatFactory"));
         }
-        return opcode == Opcodes.CHECKCAST || (arithmetic && resultIsOnlyLogged(user));
+        int opcode = user.opcode();
+        // A division throws only on the members that have a zero.
+        return opcode >= Opcodes.IADD && opcode <= Opcodes.I2S && !(operand == 1 && DIVISIONS.contains(opcode));
     }
 
     private boolean isHarmlessArgument(Call call, int argument) {
-        if (call.isLater() && !call.owner().endsWith("StringConcatFactory")) {
-            return false;
-        }
-        if (call.is(COMPUTES)) {
+        if (onlyComputes(call, argument)) {
             return resultIsOnlyLogged(call);
+        }
+        if (call.isLater()) {
+            return false;
         }
         logged |= call.is(LOGS) || call.is(FILLS_LOG_CONTEXT);
         if (call.is(FILLS_LOG_CONTEXT)) {

@@ -148,7 +148,7 @@ public final class BeanDiscovery {
             }
         }
         refusals.attempt(() -> {
-            ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()), standbys);
+            ContextObjects objects = new ContextObjects(beanFactory, List.copyOf(scanned.values()), standbys, codecs);
             bytecode.checkTogether(objects, scanned.keySet(), found.beans(), refusals);
             noteUnreadCode(analysis.unread());
             report(objects, scanned.keySet(), found.beans(), analysis);

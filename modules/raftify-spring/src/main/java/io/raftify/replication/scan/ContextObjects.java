@@ -7,10 +7,15 @@ import io.raftify.replication.advice.NestedAdvice;
 import io.raftify.replication.bytecode.Application;
 import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.bytecode.Inspection;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.Immutability;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
@@ -43,10 +48,12 @@ final class ContextObjects implements Application {
     private final ConfigurableListableBeanFactory beanFactory;
     private final List<Bean> replicated;
     private final boolean standbys;
+    private final boolean defaultCodec;
     private final Map<Class<?>, List<Object>> byType = new LinkedHashMap<>();
     private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 
-    ContextObjects(ConfigurableListableBeanFactory beanFactory, List<Bean> beans, boolean standbys) {
+    ContextObjects(ConfigurableListableBeanFactory beanFactory, List<Bean> beans, boolean standbys, Codecs codecs) {
+        this.defaultCodec = codecs.primary() instanceof CborCommandCodec;
         this.standbys = standbys;
         this.beanFactory = beanFactory;
         this.replicated = beans.stream()
@@ -144,6 +151,17 @@ final class ContextObjects implements Application {
     @Override
     public boolean hasStandbys() {
         return standbys;
+    }
+
+    @Override
+    public boolean overwrites(Class<?> type, Field field) {
+        // A codec or a converter of the application may leave any field out.
+        return defaultCodec
+                && Converter.of(type) == null
+                && !type.isRecord()
+                && !type.isEnum()
+                && !KotlinTypes.isObject(type)
+                && ClassModel.of(type).treeFields().contains(field);
     }
 
     @Override
