@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.replication.ReplicatedFields;
+import io.raftify.replication.timers.StandInHandler;
 import io.raftify.test.Recording.Entry;
 import io.raftify.test.Recording.Query;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class DeterminismCheck<T> {
         this.beanClass = beanClass;
         this.components.add(beanClass);
         this.components.addAll(others);
+        this.components.add(StandInHandler.class);
         this.properties = properties;
         this.ignoredFields = ignoredFields;
     }

@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.replication.timers.TimerChanges;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -62,6 +63,9 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
      * found: what is the same everywhere in one JVM and differs between JVMs, such as the hash codes of enums and classes,
      * system properties and files.
      *
+     * <p>A command may schedule a task by a constant name although no bean of the test handles it. That task is skipped. To run it,
+     * add its bean by {@link #with}.
+     *
      * <p>While the log is applied again, the JVM's default locale and time zone are others.
      *
      * @param calls commands and queries; the more different ones, the better. Exceptions that the bean is expected to
@@ -71,11 +75,27 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
     public ReplicatedBeanAssert<T> isDeterministicUnder(ThrowingConsumer<? super T> calls) {
         isNotNull();
         DeterminismCheck<T> check = new DeterminismCheck<>(actual, components, properties, ignoredFields);
-        String difference = check.firstDifference(calls);
+        String difference = check.firstDifference(explainingMissingHandlers(calls));
         if (difference != null) {
             throw failure("%s", "The bean " + actual.getName() + " is not deterministic. " + difference);
         }
         return this;
+    }
+
+    /** The command's own message is stored as its outcome, so it cannot mention the test kit. */
+    private ThrowingConsumer<T> explainingMissingHandlers(ThrowingConsumer<? super T> calls) {
+        return bean -> {
+            try {
+                calls.accept(bean);
+            } catch (IllegalArgumentException thrown) {
+                String message = String.valueOf(thrown.getMessage());
+                if (message.startsWith(TimerChanges.NO_HANDLER)) {
+                    throw new IllegalArgumentException(
+                            message + ". In this test, add that bean and the beans that it needs: assertThatBean(...).with(...).", thrown);
+                }
+                throw thrown;
+            }
+        };
     }
 
     /**
@@ -87,7 +107,7 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
     public ReplicatedBeanAssert<T> recordTo(Path directory, ThrowingConsumer<? super T> calls) {
         isNotNull();
         try {
-            new RecordedData<>(actual, components, properties, directory).record(calls);
+            new RecordedData<>(actual, components, properties, directory).record(explainingMissingHandlers(calls));
         } catch (IOException failed) {
             throw new AssertionError("Cannot record to " + directory + ". " + failed.getMessage(), failed);
         }

@@ -22,6 +22,7 @@ import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.UnfitStateException;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.timers.StandInHandler;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
@@ -157,6 +158,8 @@ public final class BeanDiscovery {
         new TransientCheck(analysis.transientReads(), codecs)
                 .adviceFor(found.commands())
                 .forEach(state.shapes().inexact()::add);
+        beanFactory.getBeanProvider(StandInHandler.class, false)
+                .ifAvailable(standIn -> tasks.addMissing(analysis.tasks().keySet(), found.beans(), standIn));
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);
         bytecode.checkTasks(tasks.names());

@@ -102,6 +102,13 @@ public final class TaskHandlers {
         });
     }
 
+    /** Gives the stand-in each of the tasks that is neither an effect, nor a timer or another command of the beans. */
+    public void addMissing(Collection<String> scheduled, Collection<ReplicatedBean> beans, StandInHandler standIn) {
+        SortedSet<String> missing = new TreeSet<>(scheduled);
+        beans.forEach(bean -> bean.commands().values().forEach(command -> missing.remove(command.command())));
+        missing.forEach(task -> effects.computeIfAbsent(task, standIn::effectFor));
+    }
+
     private void addAttributes(String task, TaskAttributes attributes) {
         maxPending.put(task, attributes.maxPending());
         Schedule schedule = attributes.schedule();

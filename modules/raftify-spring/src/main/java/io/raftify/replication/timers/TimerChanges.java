@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimerChanges {
 
+    /** Begins the message for an unknown task. */
+    public static final String NO_HANDLER = "No bean has a @ReplicatedTimer or @LeaderEffect named '";
+
     private static final int MAX_KEY_BYTES = 256;
     private static final Duration MAX_DELAY = Duration.ofDays(365_250);
 
@@ -102,7 +105,7 @@ public final class TimerChanges {
             if (access.announcedByPeer().test(TaskHandlers.announcedName(task))) {
                 missingHere = task;
             }
-            throw new IllegalArgumentException("No bean has a @ReplicatedTimer or @LeaderEffect named '" + task
+            throw new IllegalArgumentException(NO_HANDLER + task
                     + "'. Correct the name, or add the handler's bean. Known tasks: "
                     + tasks.names());
         }
