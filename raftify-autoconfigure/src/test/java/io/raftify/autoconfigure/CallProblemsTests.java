@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.ProposalTooLargeException;
@@ -88,6 +89,16 @@ class CallProblemsTests {
                 "spring.web.error.include-message=always");
     }
 
+    @Test
+    void aReusedKeyIsNotReportedAsNoChange() {
+        onBoth(http -> {
+            problem(http, "/reused", 422, "refused");
+            assertThat(body(http, "/reused"))
+                    .contains("already has an outcome", "other arguments", "did not run", "may have been refused")
+                    .doesNotContain("Nothing was changed");
+        });
+    }
+
     private static String body(WebTestClient http, String path) {
         return http.get()
                 .uri(path)
@@ -166,6 +177,11 @@ class CallProblemsTests {
         @GetMapping("/too-large")
         int tooLarge() {
             throw new ProposalTooLargeException("2 MB");
+        }
+
+        @GetMapping("/reused")
+        int reused() {
+            throw new IdempotencyKeyReusedException("Reused.");
         }
 
         @GetMapping("/unknown")

@@ -223,6 +223,16 @@ class CallsTest {
                 .hasCauseInstanceOf(UnsupportedEntryException.class);
     }
 
+    @Test
+    void aReusedKeyAdvisesTheOriginalArguments() throws Exception {
+        CompletableFuture<byte[]> call = propose(LONG);
+        next().answer(Outcome.of(Kind.KEY_REUSED));
+
+        assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
+                .hasMessageContainingAll("did not run", "already has an outcome", "refused", "original arguments")
+                .hasMessageNotContaining("Use a new key");
+    }
+
     private void assertRefused(Kind kind, Class<? extends Exception> told) throws Exception {
         CompletableFuture<byte[]> call = propose(LONG);
         next().answer(Outcome.of(kind));
