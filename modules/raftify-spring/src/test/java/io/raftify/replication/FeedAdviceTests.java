@@ -9,13 +9,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** What a command feeds stays empty on a member that loads a snapshot. */
 @NullMarked
@@ -47,7 +44,8 @@ class FeedAdviceTests {
                     @ReplicatedCommand("add") public void add(String item) { items.add(item); %s; }
                 }
                 """.formatted(code);
-        return new CompiledApp(directory, source.replace("Sinks.", "reactor.core.publisher.Sinks.")).context("Feed", "Shop");
+        return new CompiledApp(directory, source.replace("Sinks.", "reactor.core.publisher.Sinks."))
+                .context("Feed", "Shop");
     }
 
     @ParameterizedTest
@@ -58,18 +56,21 @@ class FeedAdviceTests {
         "items.forEach(publisher::submit), Shop.publisher",
         "subject.onNext(item), Shop.subject",
         "flow.tryEmit(item), Shop.flow",
-        "subscribers.forEach(each -> each.next(item)), Shop.subscribers"})
+        "subscribers.forEach(each -> each.next(item)), Shop.subscribers"
+    })
     void aSinkOrPublisherGetsAdvice(String code, String name) throws IOException {
         assertThat(advice(shop(code))).contains(name, "CommandContext.publish", "Resync");
     }
 
     @Test
     void theFindingForAQueuePointsToEvents() throws IOException {
-        assertThat(findings(shop("queue.offer(item)"))).contains("queue, by offer()", "CommandContext.publish", "Resync");
+        assertThat(findings(shop("queue.offer(item)")))
+                .contains("queue, by offer()", "CommandContext.publish", "Resync");
     }
 
     @Test
     void replicatedAndTemporaryObjectsAreNoFinding() throws IOException {
-        assertThat(advice(shop("Sinks.one().tryEmitValue(item); new ArrayDeque<String>().add(item)"))).isEmpty();
+        assertThat(advice(shop("Sinks.one().tryEmitValue(item); new ArrayDeque<String>().add(item)")))
+                .isEmpty();
     }
 }

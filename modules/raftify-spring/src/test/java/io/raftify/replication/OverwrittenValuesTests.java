@@ -10,13 +10,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** A time or an id from the constructor of an entity matters only if it stays in the object. */
@@ -72,25 +69,30 @@ class OverwrittenValuesTests {
         assertThat(advice(app.context("Shop"))).isEmpty();
         Object order = app.call("Make", "order");
         ReflectionTestUtils.setField(order, "id", null);
-        app.run("Shop", member -> assertThat(member.call("save", Arrays.copyOf(new Object[] {order}, 2)))
-                .usingRecursiveComparison()
-                .isEqualTo(order));
+        app.run(
+                "Shop",
+                member -> assertThat(member.call("save", Arrays.copyOf(new Object[] {order}, 2)))
+                        .usingRecursiveComparison()
+                        .isEqualTo(order));
     }
 
     @Test
     void aCommandMayUseAConstructorThatTakesTheId() throws IOException {
         String order = "UUID id; Order() { this(UUID.randomUUID()); } Order(UUID id) { this.id = id; }";
 
-        assertThat(advice(shop("", order, "orders.add(new Order(context.uuid()));"))).isEmpty();
+        assertThat(advice(shop("", order, "orders.add(new Order(context.uuid()));")))
+                .isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "transient " + ID,
-        ID + "transient String text = id.toString();",
-        "static UUID last; UUID id = last = UUID.randomUUID();",
-        ID + "Base() { if (id.hashCode() > 0) throw new IllegalStateException(); }",
-        "transient Audit audit = new Audit();"})
+    @ValueSource(
+            strings = {
+                "transient " + ID,
+                ID + "transient String text = id.toString();",
+                "static UUID last; UUID id = last = UUID.randomUUID();",
+                ID + "Base() { if (id.hashCode() > 0) throw new IllegalStateException(); }",
+                "transient Audit audit = new Audit();"
+            })
     void aValueThatOutlastsDeserializationIsAFinding(String base) throws IOException {
         assertThat(findings(shop(base, "", ""))).containsPattern("makes a random id|reads the clock");
     }

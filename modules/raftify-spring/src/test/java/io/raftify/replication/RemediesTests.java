@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,13 +8,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The remedies of the startup check can be followed literally. */
 @NullMarked
@@ -47,10 +42,12 @@ class RemediesTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@ReplicatedState Map<String, Object> json = new TreeMap<>();",
-        "@ReplicatedState final StoredMap<String, Document> rows = StoredMap.create();",
-        "@ReplicatedCommand(\"put\") public void put(Document document) {}"})
+    @ValueSource(
+            strings = {
+                "@ReplicatedState Map<String, Object> json = new TreeMap<>();",
+                "@ReplicatedState final StoredMap<String, Document> rows = StoredMap.create();",
+                "@ReplicatedCommand(\"put\") public void put(Document document) {}"
+            })
     void parsedJsonCanBeKeptAsText(String member) throws IOException {
         String source = """
                 record Document(Map<String, Object> json) {}
@@ -59,6 +56,7 @@ class RemediesTests {
         String followed = source.replace("Map<String, Object>", "String").replace("new TreeMap<>()", "\"{}\"");
 
         assertThat(findings(new CompiledApp(directory, source).context("Shop"))).contains("JSON text in a String");
-        assertThat(findings(new CompiledApp(directory, followed).context("Shop"))).isEmpty();
+        assertThat(findings(new CompiledApp(directory, followed).context("Shop")))
+                .isEmpty();
     }
 }

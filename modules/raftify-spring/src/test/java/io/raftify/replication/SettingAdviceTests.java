@@ -48,12 +48,21 @@ class SettingAdviceTests {
                     @ReplicatedCommand("buy") public void buy(String item) { total = %s; }
                 }
                 """.formatted(code);
-        return new CompiledApp(directory, source.replace("#", "org.springframework.")).context("Fees", "Wiring", "Shop");
+        return new CompiledApp(directory, source.replace("#", "org.springframework."))
+                .context("Fees", "Wiring", "Shop");
     }
 
     @ParameterizedTest
     @ExtendWith(OutputCaptureExtension.class)
-    @ValueSource(strings = {"fees.getFee()", "injected", "copy.fee()", "captured.getAsLong()", "environment.getProperty(\"fee\", Long.class, 0L)", "lookUp(\"fee\")"})
+    @ValueSource(
+            strings = {
+                "fees.getFee()",
+                "injected",
+                "copy.fee()",
+                "captured.getAsLong()",
+                "environment.getProperty(\"fee\", Long.class, 0L)",
+                "lookUp(\"fee\")"
+            })
     void aSettingFailsAStrictStartOnlyWithoutStandbys(String code, CapturedOutput output) throws IOException {
         ApplicationContextRunner shop = shop(code);
 

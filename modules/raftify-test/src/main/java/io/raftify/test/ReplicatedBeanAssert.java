@@ -91,7 +91,9 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
                 String message = String.valueOf(thrown.getMessage());
                 if (message.startsWith(TimerChanges.NO_HANDLER)) {
                     throw new IllegalArgumentException(
-                            message + ". In this test, add that bean and the beans that it needs: assertThatBean(...).with(...).", thrown);
+                            message
+                                    + ". In this test, add that bean and the beans that it needs: assertThatBean(...).with(...).",
+                            thrown);
                 }
                 throw thrown;
             }

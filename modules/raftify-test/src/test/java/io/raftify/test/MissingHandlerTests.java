@@ -38,7 +38,8 @@ class MissingHandlerTests {
     @Test
     void aComputedNameNeedsItsHandler() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> assertThatBean(Payments.class).isDeterministicUnder(payments -> payments.remind("mail", null)))
+                .isThrownBy(() ->
+                        assertThatBean(Payments.class).isDeterministicUnder(payments -> payments.remind("mail", null)))
                 .withMessageContainingAll("'remind.mail'", ".with(...)");
     }
 

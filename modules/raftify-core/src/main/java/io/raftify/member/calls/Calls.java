@@ -414,8 +414,9 @@ public final class Calls {
                                     : "Not applied: the outcome of the command was asked for before it was"
                                             + " applied, and from then on it is not."));
                 case KEY_REUSED ->
-                    fail(new IdempotencyKeyReusedException(
-                            "This call did not run: its idempotency key already has an outcome, from a call with other arguments. That call may have taken effect, or may have been refused. Send the original arguments to get its outcome. Another key could run the operation twice, so use one only for a different operation."));
+                    fail(
+                            new IdempotencyKeyReusedException(
+                                    "This call did not run: its idempotency key already has an outcome, from a call with other arguments. That call may have taken effect, or may have been refused. Send the original arguments to get its outcome. Another key could run the operation twice, so use one only for a different operation."));
                 case KEYS_FULL ->
                     fail(
                             new OverloadedException(

@@ -21,7 +21,8 @@ final class Findings {
     private final List<Finding> found;
     private final Map<Deterministic.Kind, List<Site>> sites = new EnumMap<>(Deterministic.Kind.class);
 
-    private final Map<Deterministic.Kind, Function<Site, Optional<Signature>>> commands = new EnumMap<>(Deterministic.Kind.class);
+    private final Map<Deterministic.Kind, Function<Site, Optional<Signature>>> commands =
+            new EnumMap<>(Deterministic.Kind.class);
 
     /** @param found receives the findings */
     Findings(Reach reach, List<Finding> found) {
@@ -67,7 +68,8 @@ final class Findings {
         Signature command = commandTo(call, cause.kind()).orElse(null);
         if (command != null && !KotlinDefaults.isNeverEvaluated(reach, call)) {
             Finding.Problem problem = cause.problem(detail)
-                    .withHint("@Deterministic on a constructor does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
+                    .withHint(
+                            "@Deterministic on a constructor does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
             found.add(new Finding(placeOf(call, command), problem, Finding.Grade.ADVICE));
         }
     }
@@ -75,7 +77,8 @@ final class Findings {
     private Optional<Signature> commandTo(Site site, Deterministic.Kind kind) {
         Predicate<Code> suppresses = code -> code.isReviewed(kind)
                 && !(code.name().equals("<init>") && reach.state().isOfABeanOrValue(code));
-        return commands.computeIfAbsent(kind, unused -> reach.entriesTo(Signature::virtual, suppresses)).apply(site);
+        return commands.computeIfAbsent(kind, unused -> reach.entriesTo(Signature::virtual, suppresses))
+                .apply(site);
     }
 
     /** Null if findings of that kind are suppressed there. */

@@ -33,7 +33,8 @@ import org.springframework.beans.factory.annotation.Value;
 final class InputRule {
 
     private static final Set<Cause> VARYING_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.UUID);
-    private static final Set<Cause> INITIAL_VALUES = Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.DEFAULT_ZONE, Cause.LOCALE);
+    private static final Set<Cause> INITIAL_VALUES =
+            Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.DEFAULT_ZONE, Cause.LOCALE);
     private static final Set<Cause> SETTINGS = Set.of(Cause.PROPERTY, Cause.COPIED_SETTING);
     private static final Set<Cause> EXTERNAL = Set.of(Cause.IO, Cause.EVENT, Cause.GENERATED);
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
@@ -145,7 +146,8 @@ final class InputRule {
         if (SETTINGS.contains(cause) && settingValues.isDeployable(site)) {
             findings.add(Cause.BUILD_SETTING, site, detail, basic);
         } else if (INITIAL_VALUES.contains(cause) && site instanceof Call call) {
-            if (reach.entryTo(call, cause.kind()) == null || OverwrittenValues.isOverwritten(reach, call, cause.kind())) {
+            if (reach.entryTo(call, cause.kind()) == null
+                    || OverwrittenValues.isOverwritten(reach, call, cause.kind())) {
                 findings.adviseIfCreatedByCommand(cause, call, detail);
             } else {
                 findings.add(cause, call, detail, basic);
@@ -441,7 +443,8 @@ final class InputRule {
             report(
                     Cause.COPIED_SETTING,
                     read,
-                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false), false);
+                    WriteRule.nameOf(field) + ", copied in " + copier.get().describe(false),
+                    false);
         } else if (BeanUtils.isSimpleValueType(field.getType())
                 && !reach.state().isStreamed(field)) {
             settings.initialValues(field)

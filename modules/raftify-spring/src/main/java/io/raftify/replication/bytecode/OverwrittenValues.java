@@ -1,6 +1,7 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Deterministic;
+import io.raftify.asm.Opcodes;
 import io.raftify.replication.bytecode.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.util.HashSet;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import io.raftify.asm.Opcodes;
 
 /**
  * Follows the result of a call forwards, to find out whether it only reaches fields that deserialization overwrites after the constructor.
@@ -44,14 +44,17 @@ final class OverwrittenValues {
             return false;
         }
         return call.name().equals("<init>")
-                ? reach.sources(call.receiver()).allMatch(created -> created.opcode() == Opcodes.NEW && follow(created, call.code()))
+                ? reach.sources(call.receiver())
+                        .allMatch(created -> created.opcode() == Opcodes.NEW && follow(created, call.code()))
                 : follow(call, call.code());
     }
 
     /** @param origin the method that has produced the value, and may have passed it to other methods of the same object */
     private boolean follow(Site value, Code origin) {
         return !followed.add(List.of(value.instruction(), origin))
-                || value.code().acceptsAllUses(value.instruction()::equals, (user, operand) -> isHarmless(user, operand, origin));
+                || value.code()
+                        .acceptsAllUses(
+                                value.instruction()::equals, (user, operand) -> isHarmless(user, operand, origin));
     }
 
     private boolean isHarmless(Site user, int operand, Code origin) {
@@ -62,7 +65,10 @@ final class OverwrittenValues {
         if (opcode == Opcodes.PUTFIELD) {
             assigned = true;
             Field field = reach.field(user);
-            return field != null && user.code().isThis(user.receiver()) && runsBeforeOverwriting(origin) && isRestored(field, origin);
+            return field != null
+                    && user.code().isThis(user.receiver())
+                    && runsBeforeOverwriting(origin)
+                    && isRestored(field, origin);
         }
         if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
             return reach.isOnlyCalledDirectly(user) && callersOf(user.code()).allMatch(this::isDiscarded);
@@ -77,7 +83,8 @@ final class OverwrittenValues {
         if (call.isLater()) {
             return false;
         }
-        if (call.is(LoggedValues.CHECKS_FOR_NULL) || (argument == 0 && call.name().equals("<init>"))) {
+        if (call.is(LoggedValues.CHECKS_FOR_NULL)
+                || (argument == 0 && call.name().equals("<init>"))) {
             return true;
         }
         List<Code> targets = reach.targets(call);
@@ -101,7 +108,7 @@ final class OverwrittenValues {
             return false;
         }
         return callersOf(method)
-                .allMatch(call -> !call.isLater() && call.code().isThis(call.receiver())
+                .allMatch(call -> (!call.isLater() && call.code().isThis(call.receiver()))
                         ? runsBeforeOverwriting(call.code())
                         : constructor && isDiscarded(call));
     }
@@ -115,8 +122,12 @@ final class OverwrittenValues {
         if (!followed.add(field)) {
             return true;
         }
-        List<Class<?>> holders = reach.state().valueClasses().filter(field.getDeclaringClass()::isAssignableFrom).toList();
-        if (holders.isEmpty() || !holders.stream().allMatch(type -> reach.application().overwrites(type, field))) {
+        List<Class<?>> holders = reach.state()
+                .valueClasses()
+                .filter(field.getDeclaringClass()::isAssignableFrom)
+                .toList();
+        if (holders.isEmpty()
+                || !holders.stream().allMatch(type -> reach.application().overwrites(type, field))) {
             return false;
         }
         Stream<Code> constructors = reach.entries().stream()

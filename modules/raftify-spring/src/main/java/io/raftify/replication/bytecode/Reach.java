@@ -101,8 +101,8 @@ final class Reach {
 
     /** Maps an instruction to the nearest accepted entry point that runs it without passing a skipped method. */
     Function<Site, Optional<Signature>> entriesTo(Predicate<Signature> accepted, Predicate<Code> skipped) {
-        SingletonSupplier<Map<Node, Node>> callerOf =
-                SingletonSupplier.of(() -> reachedFrom(entries.stream().filter(accepted).toList(), skipped));
+        SingletonSupplier<Map<Node, Node>> callerOf = SingletonSupplier.of(
+                () -> reachedFrom(entries.stream().filter(accepted).toList(), skipped));
         return site -> Optional.ofNullable(rootOf(site, callerOf.obtain()));
     }
 

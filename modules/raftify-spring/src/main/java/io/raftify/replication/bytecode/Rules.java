@@ -77,7 +77,10 @@ final class Rules {
 
     /** An indirect finding is advice, unless the rules also make it without their {@linkplain Reach#isExtended extensions}. */
     private List<Finding> gradedBy(List<Finding> established) {
-        Set<Mistake> known = new HashSet<>(established.stream().filter(each -> each.isDirect() || isIndirect(each)).map(Mistake::of).toList());
+        Set<Mistake> known = new HashSet<>(established.stream()
+                .filter(each -> each.isDirect() || isIndirect(each))
+                .map(Mistake::of)
+                .toList());
         return found.stream()
                 .map(each -> !isIndirect(each) || known.contains(Mistake.of(each)) ? each : each.asAdvice())
                 .toList();

@@ -77,7 +77,8 @@ final class SettingValues {
     private boolean hasConstantName(Call lookup) {
         return !lookup.isLater()
                 && !lookup.passed().isEmpty()
-                && new Trace(reach, lookup.passed().get(0)).origins(none -> false).stream().allMatch(this::isConstantOrPassedOn);
+                && new Trace(reach, lookup.passed().get(0))
+                        .origins(none -> false).stream().allMatch(this::isConstantOrPassedOn);
     }
 
     /** The trace continues from a parameter to the callers, unless the value can also come from outside. */
@@ -95,7 +96,8 @@ final class SettingValues {
         Type implemented = Type.getReturnType(((InvokeDynamicInsnNode) lambda.instruction()).desc);
         return reach.objects().usedFields().stream()
                 .filter(field -> Type.getType(field.getType()).equals(implemented))
-                .filter(field -> reach.holdsOnly(field, held -> held.getClass().getName().startsWith(prefix)))
+                .filter(field ->
+                        reach.holdsOnly(field, held -> held.getClass().getName().startsWith(prefix)))
                 .anyMatch(field -> valueOf(field) != null);
     }
 

@@ -38,7 +38,9 @@ record SinkRule(Reach reach, Findings findings) {
 
     /** Whether a callback captured the sink in a method that no command runs, such as a constructor of a bean. */
     private boolean comesFromSetup(Call call) {
-        return new Trace(reach, call.arguments().get(0)).origins(none -> false).stream()
-                .anyMatch(origin -> reach.isOutside(origin.code().sites().get(0)));
+        return new Trace(reach, call.arguments().get(0))
+                .origins(none -> false).stream()
+                        .anyMatch(
+                                origin -> reach.isOutside(origin.code().sites().get(0)));
     }
 }

@@ -24,9 +24,10 @@ final class UnknownCalls {
     @Nullable Object resolve(String id) throws Exception {
         Callable<@Nullable Object> resend = byId.get(id);
         if (resend == null) {
-            throw new OutcomeUnknownException("The outcome of command " + id
-                    + " cannot be resolved here: a client resolves only its own recent commands."
-                    + " Read the state to learn whether it ran. Call it again only if the first call had an @IdempotencyKey, and pass the same key.");
+            throw new OutcomeUnknownException(
+                    "The outcome of command " + id
+                            + " cannot be resolved here: a client resolves only its own recent commands."
+                            + " Read the state to learn whether it ran. Call it again only if the first call had an @IdempotencyKey, and pass the same key.");
         }
         return resend.call();
     }

@@ -89,7 +89,8 @@ public record ResultForm(
                     + " return a CompletableFuture or a Mono, for example of a list");
         }
         return Future.class.isAssignableFrom(raw) || CompletionStage.class.isAssignableFrom(raw)
-                ? Optional.of(type + " is a type of future that raftify cannot create for the caller; return a CompletableFuture")
+                ? Optional.of(type
+                        + " is a type of future that raftify cannot create for the caller; return a CompletableFuture")
                 : Optional.empty();
     }
 

@@ -158,7 +158,8 @@ public final class BeanDiscovery {
         new TransientCheck(analysis.transientReads(), codecs)
                 .adviceFor(found.commands())
                 .forEach(state.shapes().inexact()::add);
-        beanFactory.getBeanProvider(StandInHandler.class, false)
+        beanFactory
+                .getBeanProvider(StandInHandler.class, false)
                 .ifAvailable(standIn -> tasks.addMissing(analysis.tasks().keySet(), found.beans(), standIn));
         tasks.finish(found.beans(), codecs.primary(), beanFactory::resolveEmbeddedValue)
                 .ifPresent(found::add);

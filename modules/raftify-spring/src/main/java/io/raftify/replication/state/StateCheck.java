@@ -73,7 +73,9 @@ final class StateCheck {
         }
         StateField state = new StateField(bean, storedBean, target, field, shapes);
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {
-            throw refused(what + " has the same name as a replicated field of a superclass.", "Rename one of them. If one is already deployed, keep its name, because its data is stored under it.");
+            throw refused(
+                    what + " has the same name as a replicated field of a superclass.",
+                    "Rename one of them. If one is already deployed, keep its name, because its data is stored under it.");
         }
         if (state.isMap() && state.get() instanceof RangeMap<?, ?> map) {
             bind(what, state, map);
