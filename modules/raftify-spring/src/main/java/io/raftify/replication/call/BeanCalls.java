@@ -82,7 +82,8 @@ public final class BeanCalls {
         Freshness query = bean.queries().get(own);
         ResultForm form = ResultForm.of(own, bean.type());
         MethodIsolation isolation = query != null ? exits.ofQuery(bean, own) : null;
-        boolean returnsCopies = hasMutableResult(form) || (isolation != null && isolation.hasOutputs());
+        boolean watched =
+                copyWatch.isEnabled() && (hasMutableResult(form) || (isolation != null && isolation.hasOutputs()));
         return new Call(
                 command,
                 query,
@@ -90,7 +91,7 @@ public final class BeanCalls {
                 isolation,
                 command == null && query == null ? exits.ofAccessor(bean, own) : null,
                 SingletonSupplier.of(() -> HeapReads.of(own, catalog.beans())),
-                returnsCopies ? copyWatch.register(bean, own, form.isPromise()) : null);
+                watched ? copyWatch.register(bean, own, form.isPromise()) : null);
     }
 
     private static boolean hasMutableResult(ResultForm form) {

@@ -44,6 +44,10 @@ public final class CopyWatch implements AutoCloseable {
         this.copies = new WatchedCopies(SingletonSupplier.of(reader), System::nanoTime);
     }
 
+    public boolean isEnabled() {
+        return enabled;
+    }
+
     /** Registers a method that returns mutable copies. Returns null if they are not watched. */
     public @Nullable CopySource register(ReplicatedBean bean, Method method, boolean asynchronous) {
         if (!enabled || ReplicatedBean.isLibrary(bean.type())) {

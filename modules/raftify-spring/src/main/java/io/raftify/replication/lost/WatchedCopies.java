@@ -2,6 +2,7 @@ package io.raftify.replication.lost;
 
 import io.raftify.replication.isolation.PartsReader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -109,30 +111,45 @@ final class WatchedCopies {
             copies.removeIf(copy -> copy.origin().includesCurrentThread());
             return;
         }
+        Set<Identity> sent = graph.baselines().keySet();
         for (WatchedCopy copy : copies) {
-            updateOrForget(copy, () -> copy.acceptObjects(graph.baselines().keySet()));
+            if (copy.sharesObjectWith(sent)) {
+                updateOrForget(copy, () -> copy.acceptObjects(sent));
+            }
         }
         acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
     }
 
     /** Equal values can be a coincidence, so they count only for the latest copies that this caller has from the same bean. */
     private void acceptValues(String bean, SentArguments arguments) {
-        long now = nanoTime.getAsLong();
-        long compared = 0;
+        List<WatchedCopy> candidates = candidatesFor(bean);
+        for (int i = 0; i < candidates.size(); i++) {
+            WatchedCopy copy = candidates.get(i);
+            List<WatchedCopy> thisAndNewer = candidates.subList(0, i + 1);
+            updateOrForget(copy, () -> {
+                if (copy.acceptChanges(
+                        change -> arguments.carry(change) && copy.origin().includesCurrentWork())) {
+                    // The caller may have loaded a batch, which it now saves one by one.
+                    thisAndNewer.forEach(WatchedCopy::renewComparisons);
+                }
+            });
+        }
+    }
+
+    /** The newest first. */
+    private List<WatchedCopy> candidatesFor(String bean) {
+        List<WatchedCopy> candidates = new ArrayList<>();
+        long bytes = 0;
         Iterator<WatchedCopy> newest = copies.descendingIterator();
-        while (compared < WatchedCopy.MAX_BYTES && newest.hasNext()) {
+        while (bytes < WatchedCopy.MAX_BYTES && newest.hasNext()) {
             WatchedCopy copy = newest.next();
-            if (copy.isOlderThan(MAX_UNSAVED, now)) {
-                return;
-            }
             Origin origin = copy.origin();
-            if (origin.bean().equals(bean) && origin.includesCurrentThread()) {
-                compared += weightOf(copy);
-                updateOrForget(
-                        copy,
-                        () -> copy.acceptChanges(change -> arguments.carry(change) && origin.includesCurrentWork()));
+            if (origin.includesCurrentThread() && origin.bean().equals(bean) && copy.takeComparison()) {
+                candidates.add(copy);
+                bytes += copy.bytes();
             }
         }
+        return candidates;
     }
 
     /** An outdated baseline would cause a false warning. */

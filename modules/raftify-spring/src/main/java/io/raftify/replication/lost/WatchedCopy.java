@@ -3,6 +3,7 @@ package io.raftify.replication.lost;
 import io.raftify.replication.isolation.PartsReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ final class WatchedCopy {
 
     static final long MAX_BYTES = 2L * 1024 * 1024;
 
+    /** Bounds the time that later commands spend on a copy which was only read. */
+    static final int MAX_COMPARISONS = 16;
+
     /** The unsaved changes that the last check found, and when a check first saw them and last saw them differ. */
     record Unsaved(Set<String> names, int fingerprint, long firstNanos, long lastNanos) {}
 
@@ -27,6 +32,7 @@ final class WatchedCopy {
     private final long returnedNanos;
     private final Map<Identity, Baseline> baselines;
     private final AtomicLong bytes;
+    private final AtomicInteger comparisons = new AtomicInteger();
     private volatile @Nullable Unsaved unsaved;
 
     WatchedCopy(Origin origin, ObjectGraph graph, PartsReader reader, long returnedNanos) {
@@ -73,14 +79,26 @@ final class WatchedCopy {
         return found;
     }
 
+    /** Returns false once too many commands in a row have carried no change of this copy. */
+    boolean takeComparison() {
+        return comparisons.get() < MAX_COMPARISONS && comparisons.incrementAndGet() <= MAX_COMPARISONS;
+    }
+
+    void renewComparisons() {
+        comparisons.set(0);
+    }
+
+    boolean sharesObjectWith(Set<Identity> objects) {
+        // Collections.disjoint iterates over its second set.
+        return objects.size() < baselines.size()
+                ? !Collections.disjoint(baselines.keySet(), objects)
+                : !Collections.disjoint(objects, baselines.keySet());
+    }
+
     /** Accepts the changes of the objects that go to a command, and of the parts that were removed from them. */
     void acceptObjects(Set<Identity> sent) {
-        Deque<Identity> pending = new ArrayDeque<>(0);
-        for (Identity identity : sent.size() < baselines.size() ? sent : baselines.keySet()) {
-            if (baselines.containsKey(identity) && sent.contains(identity)) {
-                pending.add(identity);
-            }
-        }
+        Deque<Identity> pending = new ArrayDeque<>(baselines.keySet());
+        pending.retainAll(sent);
         Set<Identity> visited = new HashSet<>();
         while (!pending.isEmpty()) {
             Identity identity = pending.remove();
@@ -92,16 +110,20 @@ final class WatchedCopy {
         }
     }
 
-    /** Moves the selected changes into the baselines. A later change is then a new one. */
-    void acceptChanges(Predicate<Change> selected) {
-        baselines.values().forEach(baseline -> accept(baseline, selected));
+    /** Moves the selected changes into the baselines, and returns whether there were any. */
+    boolean acceptChanges(Predicate<Change> selected) {
+        boolean any = false;
+        for (Baseline baseline : baselines.values()) {
+            any |= accept(baseline, selected);
+        }
+        return any;
     }
 
-    private void accept(Baseline baseline, Predicate<Change> selected) {
+    private boolean accept(Baseline baseline, Predicate<Change> selected) {
         List<Change> changes =
                 baseline.changes(reader).stream().filter(selected).toList();
         if (changes.isEmpty()) {
-            return;
+            return false;
         }
         Baseline accepted = baseline;
         for (Change change : changes) {
@@ -110,6 +132,7 @@ final class WatchedCopy {
         baselines.put(new Identity(accepted.object()), accepted);
         unsaved = null;
         watchNewParts(accepted);
+        return true;
     }
 
     private void watchNewParts(Baseline parent) {

@@ -30,7 +30,7 @@ class WatchedCopiesTests {
             new Place("Items.find", new Callers(List.of(new StackTraceElement("Shop", "sell", "Shop.java", 7))), false);
 
     private <T> T receive(T copy) {
-        copies.add(copy, new Origin("items", place, Thread.currentThread(), false));
+        copies.add(copy, new Origin("items", place, Thread.currentThread(), true));
         return copy;
     }
 
@@ -88,6 +88,32 @@ class WatchedCopiesTests {
 
         assertThat(copies.bytes()).isBetween(WatchedCopies.MAX_BYTES / 2, WatchedCopies.MAX_BYTES);
         assertThat(shutDown()).isPresent();
+    }
+
+    @Test
+    void batchThatIsSavedByValueIsSilent() {
+        List<Item> batch = Stream.generate(() -> receive(new Item())).limit(100).toList();
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).text = "text " + i;
+            copies.sent("items", List.of(batch.get(i).text));
+        }
+
+        assertThat(shutDown()).isEmpty();
+    }
+
+    @Test
+    void afterManyUnrelatedCommandsOnlyTheObjectItselfSavesAChange() {
+        Item byValue = receive(new Item());
+        Item byObject = receive(new Item());
+        for (int i = 0; i < WatchedCopy.MAX_COMPARISONS; i++) {
+            copies.sent("items", List.of("unrelated"));
+        }
+        byValue.text = "late";
+        byObject.count++;
+
+        copies.sent("items", List.of(byValue.text, byObject));
+
+        assertThat(shutDown()).get().asString().startsWith("Item.text was changed");
     }
 
     @Test
