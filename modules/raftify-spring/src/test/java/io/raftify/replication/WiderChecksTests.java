@@ -36,6 +36,16 @@ class WiderChecksTests {
                         return tags.ids.iterator().next();
                     }
                 }
+                public static class Totals {
+                    public final int sum;
+                    public Totals(IntSupplier counter, List<Integer> ids) {
+                        sum = ids.stream().mapToInt(id -> id * counter.getAsInt()).sum();
+                    }
+                }
+                public static class Deferred {
+                    public final IntSupplier later;
+                    public Deferred(IntSupplier counter) { later = () -> counter.getAsInt(); }
+                }
                 public static class Doubler {
                     final IntSupplier counter;
                     final IntSupplier later;
@@ -110,6 +120,21 @@ class WiderChecksTests {
         assertThat(failure(shop(helper + "@ReplicatedCommand(\"twice\")" + twice)))
                 .isEmpty();
         assertThat(failure(shop(helper + twice))).contains("past the proxy");
+    }
+
+    @Test
+    void aLambdaThatRunsInAConstructorOfAnotherPackageIsPartOfItsCaller() throws IOException {
+        String sum = "public int sum() { return new model.Model.Totals(this, List.of(1)).sum; }";
+
+        assertThat(advice(shop("@ReplicatedCommand(\"sum\")" + sum))).isEmpty();
+        assertThat(failure(shop(sum))).contains("past the proxy");
+    }
+
+    @Test
+    void aLambdaThatOutlivesSuchAConstructorIsAdvice() throws IOException {
+        String sum = "public int sum() { return new model.Model.Deferred(this).later.getAsInt(); }";
+
+        assertThat(advice(shop("@ReplicatedCommand(\"sum\")" + sum))).contains("to a lambda");
     }
 
     @Test

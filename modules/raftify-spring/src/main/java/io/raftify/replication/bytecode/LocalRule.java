@@ -55,7 +55,7 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
                 report.entriesTo(call).forEach(entry -> pastProxy(entry, call, target, mark));
             } else if (program.isCallbackOfOtherPackage(call)
                     && call.arguments().stream().anyMatch(program::isSelf)) {
-                report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to a lambda");
+                report.advise(Cause.LEAK, call, "to a lambda");
             } else if (!call.isLater()) {
                 handedOut(call, target);
                 boolean setter = call.is(SETTER)

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,10 @@ final class Program {
 
     private static final String MARKED =
             Type.getDescriptor(ReplicatedCommand.class) + "|" + Type.getDescriptor(ReplicatedQuery.class);
+
+    /** These methods of the JDK use a lambda for one computation. */
+    private static final Pattern RUNS_LAMBDA = Pattern.compile("java/util/(stream/|Optional)"
+            + "|java/(util/\\w+|lang/Iterable) (compute|forEach|merge|removeIf|replaceAll|setAll|sort)");
 
     private final ClassFiles files;
     private final BeanClasses classes;
@@ -100,11 +105,17 @@ final class Program {
                 : named;
     }
 
-    /** Whether a constructor of another package creates this lambda. Nothing is known of when it runs. */
+    /** Whether a constructor of another package creates this lambda, and may keep it. Nothing is known of when it runs. */
     boolean isCallbackOfOtherPackage(Call call) {
         return call.isLater()
+                && !call.owner().equals("java/lang/invoke/StringConcatFactory")
                 && call.code().name().equals("<init>")
-                && !classes.isInOwnPackage(call.code().owner().name);
+                && !classes.isInOwnPackage(call.code().owner().name)
+                && !call.code().acceptsAllUses(call.instruction()::equals, (user, operand) -> runsLambda(user));
+    }
+
+    private static boolean runsLambda(Site user) {
+        return user instanceof Call call && !call.isLater() && call.is(RUNS_LAMBDA);
     }
 
     /** Which method a call on the bean runs; null if it has none that is the user's. */

@@ -42,9 +42,20 @@ final class Report {
 
     /** Adds a finding that holds whoever calls the method. */
     void add(Cause cause, Site site, String detail) {
+        findings.add(finding(cause, site, detail));
+    }
+
+    /** Adds a finding that never fails the start. */
+    void advise(Cause cause, Site site, String detail) {
+        if (entriesTo(site).anyMatch(entry -> entry.reachesUnreviewed(site.code(), cause.kind()))) {
+            findings.add(finding(cause, site, detail).asAdvice());
+        }
+    }
+
+    private Finding finding(Cause cause, Site site, String detail) {
         BeanClasses classes = program.classes();
         Finding.Place place = new Finding.Place(classes.bean(), site.place(), classes.describe(site.code()), null);
-        findings.add(new Finding(place, cause.problem(detail), Finding.Grade.DIRECT));
+        return new Finding(place, cause.problem(detail), Finding.Grade.DIRECT);
     }
 
     /** @param what the method does there, by itself or through others */
