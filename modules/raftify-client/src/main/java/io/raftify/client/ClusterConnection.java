@@ -102,6 +102,11 @@ public final class ClusterConnection implements AutoCloseable {
         return new Call(call, all, true)::send;
     }
 
+    /** Whether the call exceeds what a client can send. */
+    public static boolean isTooLarge(Invocation call) {
+        return call.getSerializedSize() > MAX_CALL_BYTES;
+    }
+
     private final class Call implements Failover.Request<Answer> {
 
         private final Invocation call;
@@ -118,7 +123,7 @@ public final class ClusterConnection implements AutoCloseable {
             Failover<Answer> failover =
                     new Failover<>(members, timeout, Runnable::run, this, ClusterConnection::answer);
             int size = call.getSerializedSize();
-            if (size > MAX_CALL_BYTES) {
+            if (isTooLarge(call)) {
                 String problem = "The call of " + call.getName() + " has " + size
                         + " bytes, and a client can send at most 4 MiB. Split it into smaller calls";
                 failover.fail(

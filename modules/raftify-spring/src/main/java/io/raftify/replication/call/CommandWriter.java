@@ -37,21 +37,21 @@ public final class CommandWriter {
 
     private static final byte CBOR_NULL = (byte) 0xF6;
 
+    /** A smaller form of a command, for the case that it exceeds the size limit. */
+    private record Compact(Supplier<byte[]> bytes, Runnable reportUse) {}
+
     /** A serialized command with its idempotency key, if it has one. */
     static final class Entry {
 
         private final byte[] bytes;
-
-        /** Supplies a smaller form of the same command, for the case that it exceeds the size limit. Null if there is none. */
-        private final @Nullable Supplier<byte[]> compact;
-
+        private final @Nullable Compact compact;
         private final List<CallKey> keys;
         private final boolean shortLivedKey;
         private final @Nullable ClientCall client;
 
         private Entry(
                 byte[] bytes,
-                @Nullable Supplier<byte[]> compact,
+                @Nullable Compact compact,
                 List<CallKey> keys,
                 boolean shortLivedKey,
                 @Nullable ClientCall client) {
@@ -64,7 +64,13 @@ public final class CommandWriter {
 
         CompletableFuture<byte[]> propose(RaftNode node, Duration timeout) {
             CompletableFuture<byte[]> proposed = propose(node, bytes, timeout);
-            return compact != null && isTooLarge(proposed) ? propose(node, compact.get(), timeout) : proposed;
+            if (compact != null && isTooLarge(proposed)) {
+                proposed = propose(node, compact.bytes().get(), timeout);
+                if (!isTooLarge(proposed)) {
+                    compact.reportUse().run();
+                }
+            }
+            return proposed;
         }
 
         /** A member checks the size of a command before it returns the future. */
@@ -172,8 +178,10 @@ public final class CommandWriter {
         boolean shortLivedKey = declaredKey == null && KeyedCalls.isShortLived(remoteKey);
         return new Entry(
                 command.build().toByteArray(),
-                codecs.mayRepeatArguments(payload)
-                        ? () -> withPayload(command, codecs.withoutRepeatedTrees(method, written, payload))
+                codecs.mayDropTrees(written, payload)
+                        ? new Compact(
+                                () -> withPayload(command, codecs.withoutRepeatedTrees(method, written, payload)),
+                                () -> codecs.reportDroppedTrees(method))
                         : null,
                 keys,
                 shortLivedKey,

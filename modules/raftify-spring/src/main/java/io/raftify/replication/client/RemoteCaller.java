@@ -2,6 +2,7 @@ package io.raftify.replication.client;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.annotation.ReadConsistency;
+import io.raftify.client.ClusterConnection;
 import io.raftify.client.RetryKeys;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
@@ -136,7 +137,8 @@ final class RemoteCaller {
             } else if (method.query() != null && method.query().consistency() != ReadConsistency.LINEARIZABLE) {
                 call.setMinIndex(Math.max(sessionIndex, cluster.seenIndex()));
             }
-            this.request = call.build();
+            Invocation complete = call.build();
+            this.request = ClusterConnection.isTooLarge(complete) ? compact(complete, arguments) : complete;
             // Renewals and releases of leases. Only an acquisition waits for an election.
             boolean urgent = options != null && !options.outlastsElection();
             this.sender = cluster.connection().prepare(request, headers, urgent);
@@ -145,7 +147,6 @@ final class RemoteCaller {
 
         private TypedArguments serialize(@Nullable Object[] arguments) {
             ReplicatedMethod signature = method.signature();
-            @Nullable Object[] declared = Arrays.copyOf(arguments, SuspendFunctions.parameterCount(signature.method()));
             String codec = codecs.primary().id();
             return TypedArguments.newBuilder()
                     .setCodec(codec)
@@ -155,9 +156,32 @@ final class RemoteCaller {
                             codec.equals(CborCommandCodec.ID)
                                     ? forms.kotlinSchema(signature).text()
                                     : "")
-                    .setPayload(UnsafeByteOperations.unsafeWrap(codecs.encodeExactly(
-                            signature, Signatures.written(signature, declared), Codecs.Tolerance.NONE)))
+                    .setPayload(UnsafeByteOperations.unsafeWrap(
+                            codecs.encodeExactly(signature, written(arguments), Codecs.Tolerance.NONE)))
                     .build();
+        }
+
+        private @Nullable Object[] written(@Nullable Object[] arguments) {
+            ReplicatedMethod signature = method.signature();
+            @Nullable Object[] declared = Arrays.copyOf(arguments, SuspendFunctions.parameterCount(signature.method()));
+            return Signatures.written(signature, declared);
+        }
+
+        /** The call without the trees of the arguments that also have graphs, where that is allowed. */
+        private Invocation compact(Invocation complete, @Nullable Object[] arguments) {
+            @Nullable Object[] written = written(arguments);
+            byte[] payload = complete.getTyped().getPayload().toByteArray();
+            if (!codecs.mayDropTrees(written, payload)) {
+                return complete;
+            }
+            byte[] smaller = codecs.withoutRepeatedTrees(method.signature(), written, payload);
+            Invocation compact = complete.toBuilder()
+                    .setTyped(complete.getTyped().toBuilder().setPayload(UnsafeByteOperations.unsafeWrap(smaller)))
+                    .build();
+            if (!ClusterConnection.isTooLarge(compact)) {
+                codecs.reportDroppedTrees(method.signature());
+            }
+            return compact;
         }
 
         /** For how long after its start the command may be sent again. */

@@ -1,6 +1,7 @@
 package io.raftify.replication.codec;
 
 import io.raftify.internal.FormatFeature;
+import io.raftify.replication.BulkImport;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Differences;
@@ -9,6 +10,7 @@ import io.raftify.replication.encoding.Waiver;
 import io.raftify.replication.encoding.WrittenForms;
 import io.raftify.replication.support.Compatibility;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,9 +99,27 @@ public final class Codecs {
         return encodeExactly(method, arguments, tolerance, FormatFeature.highestLevel());
     }
 
-    /** Whether a payload of {@link #encodeExactly} may hold an argument twice, as a tree and as a graph. */
-    public boolean mayRepeatArguments(byte[] payload) {
-        return exact != null && CallPayload.mayHaveGraphs(payload);
+    /**
+     * Whether a payload of {@link #encodeExactly} that is too large should be tried {@link #withoutRepeatedTrees}. An import splits its
+     * batch instead, so that the entries keep their trees.
+     */
+    public boolean mayDropTrees(@Nullable Object[] arguments, byte[] payload) {
+        return exact != null
+                && CallPayload.mayHaveGraphs(payload)
+                && Arrays.stream(arguments)
+                        .noneMatch(argument -> argument instanceof BulkImport.Batch<?> batch
+                                && batch.items().size() > 1);
+    }
+
+    /** Advises that a call was sent {@link #withoutRepeatedTrees}. */
+    public void reportDroppedTrees(ReplicatedMethod method) {
+        if (primary instanceof CborCommandCodec cbor) {
+            cbor.inexact()
+                    .add(
+                            "An argument of " + method
+                                    + " was sent only as an object graph, because the call was too large with its tree."
+                                    + " It arrives unchanged, but an upcaster cannot edit it. To keep the tree, send less in one call.");
+        }
     }
 
     /** A payload of {@link #encodeExactly} without the trees of the arguments that have graphs. An upcaster cannot edit those. */
