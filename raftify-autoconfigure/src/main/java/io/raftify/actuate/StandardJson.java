@@ -3,8 +3,6 @@ package io.raftify.actuate;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.InvocationContext;
@@ -18,15 +16,14 @@ import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
 import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers a request with the parameter {@code json=standard} independently of the application's Jackson settings. The CLI and the
- * console use it. Other requests keep those settings, because scripts rely on them. Internal to raftify.
+ * console use it. Other requests keep those settings, because scripts rely on them. With {@code json=standard-errors},
+ * only a failure is answered that way. Internal to raftify.
  */
 public final class StandardJson implements OperationInvokerAdvisor {
 
@@ -43,32 +40,26 @@ public final class StandardJson implements OperationInvokerAdvisor {
             .changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
             .build();
 
-    private final ObjectProvider<JsonMapper> applicationMapper;
-
-    public StandardJson(ObjectProvider<JsonMapper> applicationMapper) {
-        this.applicationMapper = applicationMapper;
-    }
-
     @Override
     public OperationInvoker apply(
             EndpointId id, OperationType type, OperationParameters parameters, OperationInvoker invoker) {
         if (!ENDPOINTS.contains(id.toLowerCaseString())) {
             return invoker;
         }
-        return request -> "standard".equals(request.getArguments().get("json"))
-                ? answer(type, invoker, request)
-                : invoker.invoke(request);
+        return request -> switch (String.valueOf(request.getArguments().get("json"))) {
+            case "standard" -> standard(invoke(invoker, request));
+            case "standard-errors" -> standardIfFailed(invoke(invoker, request));
+            default -> invoker.invoke(request);
+        };
     }
 
-    private WebEndpointResponse<Resource> answer(
-            OperationType type, OperationInvoker invoker, InvocationContext request) {
-        WebEndpointResponse<?> response = invoke(invoker, request);
+    private WebEndpointResponse<?> standardIfFailed(WebEndpointResponse<?> response) {
+        return response.getStatus() == WebEndpointResponse.STATUS_OK ? response : standard(response);
+    }
+
+    private WebEndpointResponse<Resource> standard(WebEndpointResponse<?> response) {
         Object body = response.getBody();
         JsonNode json = (body instanceof OperationResponseBody ? withoutNulls : withNulls).valueToTree(body);
-        if (type == OperationType.WRITE && body instanceof Record && !(body instanceof OperationResponseBody)) {
-            // Scripts read the application's field names from commands such as 'raftify snapshot --json'.
-            applicationMapper.ifUnique(mapper -> addRenamedFields(json, body, mapper));
-        }
         return new WebEndpointResponse<>(
                 new ByteArrayResource(withNulls.writeValueAsBytes(json)), response.getStatus(), TYPE);
     }
@@ -80,30 +71,6 @@ public final class StandardJson implements OperationInvokerAdvisor {
         } catch (InvalidEndpointRequestException invalid) {
             return new WebEndpointResponse<>(
                     Map.of("detail", invalid.getReason()), WebEndpointResponse.STATUS_BAD_REQUEST);
-        }
-    }
-
-    private void addRenamedFields(JsonNode json, Object body, JsonMapper mapper) {
-        try {
-            addMissing(json, withNulls.readTree(mapper.writeValueAsString(body)));
-        } catch (JacksonException unusable) {
-            LoggerFactory.getLogger(StandardJson.class)
-                    .debug("The application's mapper produces no JSON for this answer", unusable);
-        }
-    }
-
-    private static void addMissing(JsonNode target, JsonNode source) {
-        if (target instanceof ObjectNode object) {
-            for (Map.Entry<String, JsonNode> field : source.properties()) {
-                JsonNode present = object.putIfAbsent(field.getKey(), field.getValue());
-                if (present != null) {
-                    addMissing(present, field.getValue());
-                }
-            }
-        } else {
-            for (int i = 0; i < target.size(); i++) {
-                addMissing(target.path(i), source.path(i));
-            }
         }
     }
 }

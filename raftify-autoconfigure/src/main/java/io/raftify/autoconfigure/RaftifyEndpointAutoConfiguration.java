@@ -15,7 +15,6 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -25,7 +24,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Auto-configuration for the {@link RaftEndpoint}. */
 @AutoConfiguration(after = RaftifyAutoConfiguration.class)
@@ -83,8 +81,8 @@ public final class RaftifyEndpointAutoConfiguration {
     }
 
     @Bean
-    static StandardJson raftStandardJson(ObjectProvider<JsonMapper> mapper) {
-        return new StandardJson(mapper);
+    static StandardJson raftStandardJson() {
+        return new StandardJson();
     }
 
     @Bean

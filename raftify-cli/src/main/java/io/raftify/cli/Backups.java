@@ -13,9 +13,13 @@ final class Backups extends Subcommand {
 
     @Override
     void run(Raftify cli) {
-        JsonNode answer = cli.member().endpoint("raftbackups").get("");
-        if (answer.hasNonNull("error")) {
-            throw new Failure(Failure.REFUSED, text(answer, "error"));
+        JsonNode answer = cli.memberForOutput().endpoint("raftbackups").get("");
+        // The application's settings may rename or wrap the fields.
+        JsonNode standard = answer.has("backups")
+                ? answer
+                : cli.member().endpoint("raftbackups").get("");
+        if (standard.hasNonNull("error")) {
+            throw new Failure(Failure.REFUSED, text(standard, "error"));
         }
         cli.print(answer, () -> show(cli, answer));
     }

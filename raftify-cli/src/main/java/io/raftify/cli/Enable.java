@@ -12,7 +12,7 @@ final class Enable extends Subcommand {
 
     @Override
     void run(Raftify cli) {
-        JsonNode status = cli.member().post("enable", Map.of());
+        JsonNode status = cli.memberForOutput().post("enable", Map.of());
         cli.print(
                 status,
                 () -> cli.out()

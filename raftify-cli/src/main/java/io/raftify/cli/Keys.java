@@ -41,7 +41,7 @@ final class Keys extends Subcommand {
 
     @Override
     void run(Raftify cli) {
-        Member endpoint = cli.member().endpoint("raftkeys");
+        Member endpoint = cli.memberForOutput().endpoint("raftkeys");
         JsonNode keys = changes.isEmpty() ? endpoint.get("") : endpoint.post("policy", changes);
         cli.print(keys, () -> show(cli, keys));
     }

@@ -25,8 +25,9 @@ final class LockCommands {
 
         @Override
         void run(Raftify cli) {
-            JsonNode held =
-                    cli.member().endpoint(ENDPOINT).get("?prefix=" + URLEncoder.encode(prefix, StandardCharsets.UTF_8));
+            JsonNode held = cli.memberForOutput()
+                    .endpoint(ENDPOINT)
+                    .get("?prefix=" + URLEncoder.encode(prefix, StandardCharsets.UTF_8));
             cli.print(held, () -> {
                 Table table = new Table("NAME", "TYPE", "MEMBER", "TOKEN", "ACQUIRED", "WAITERS");
                 for (JsonNode lock : held.path("locks")) {
@@ -61,7 +62,8 @@ final class LockCommands {
 
         @Override
         void run(Raftify cli) {
-            JsonNode answer = cli.member().endpoint(ENDPOINT).post("release", Map.of("name", name, "token", token));
+            JsonNode answer =
+                    cli.memberForOutput().endpoint(ENDPOINT).post("release", Map.of("name", name, "token", token));
             cli.print(answer, () -> cli.out().println("Released lock '" + name + "'."));
         }
     }

@@ -29,7 +29,7 @@ final class Log extends Subcommand {
         long next = cli.member().get("").path("appliedIndex").asLong() - entries + 1;
         String range = "entries=" + entries;
         while (true) {
-            JsonNode log = cli.member().get("/log?" + range);
+            JsonNode log = read(cli, "/log?" + range);
             if (!log.isEmpty()) {
                 next = log.path(log.size() - 1).path("index").asLong() + 1;
                 cli.print(log, () -> show(cli, log));
@@ -40,6 +40,15 @@ final class Log extends Subcommand {
             range = "from=" + Math.max(1, next) + "&entries=" + ENTRIES_AT_ONCE;
             Retry.pause();
         }
+    }
+
+    /** Falls back on standard JSON if the application's settings hide the indexes of the entries. */
+    private JsonNode read(Raftify cli, String view) {
+        JsonNode log = cli.memberForOutput().get(view);
+        boolean unwrappedEntry = !follow && log.has("index");
+        return log.isEmpty() || log.path(0).has("index") || unwrappedEntry
+                ? log
+                : cli.member().get(view);
     }
 
     static void show(Raftify cli, JsonNode log) {

@@ -40,6 +40,10 @@ final class Member {
     /** Asks for JSON that does not depend on the application's Jackson settings. Earlier releases ignore it. */
     private static final String STANDARD_JSON = "json=standard";
 
+    /** Asks for such JSON only if the request fails. */
+    private static final String STANDARD_ERRORS = "json=standard-errors";
+
+    private final String jsonParameter;
     private final String endpointId;
     private final URI endpoint;
     private final @Nullable String authorization;
@@ -54,13 +58,15 @@ final class Member {
                 .replaceAll("/+", "/")
                 .replaceFirst("/$", "")
                 .replaceFirst("/actuator/(raft|health)$", "/actuator");
+        this.jsonParameter = STANDARD_JSON;
         this.endpointId = "raft";
         this.endpoint = at.resolve((path.isEmpty() ? "/actuator" : path) + "/raft");
         this.authorization = authorization;
         this.http = HttpTarget.of(at, authority);
     }
 
-    private Member(Member other, String endpointId) {
+    private Member(Member other, String endpointId, String jsonParameter) {
+        this.jsonParameter = jsonParameter;
         this.endpointId = endpointId;
         this.endpoint = other.endpoint.resolve(endpointId);
         this.authorization = other.authorization;
@@ -69,13 +75,22 @@ final class Member {
 
     /** Returns another actuator endpoint of the same member. */
     Member endpoint(String id) {
-        return new Member(this, id);
+        return new Member(this, id, jsonParameter);
+    }
+
+    /** Returns the same endpoint, with its answers as the application's Jackson settings write them. */
+    Member withApplicationJson() {
+        return new Member(this, endpointId, STANDARD_ERRORS);
     }
 
     /** @param view what of the endpoint, with a slash before it; empty for all */
     JsonNode get(String view) {
         JsonNode answer = read(exchange(request(view)));
         if (endpointId.equals("raft") && view.isEmpty() && !answer.has("nodeId")) {
+            if (jsonParameter.equals(STANDARD_ERRORS)) {
+                // The application may have renamed the field by which a member is recognized.
+                return new Member(this, endpointId, STANDARD_JSON).get(view);
+            }
             throw notAMember(answer.toString());
         }
         return answer;
@@ -109,7 +124,7 @@ final class Member {
     }
 
     private HttpRequest.Builder request(String view) {
-        return http.request(endpoint.getRawPath() + view + (view.contains("?") ? "&" : "?") + STANDARD_JSON);
+        return http.request(endpoint.getRawPath() + view + (view.contains("?") ? "&" : "?") + jsonParameter);
     }
 
     /** Writes a backup into an existing file. Gives up when no data arrives within the timeout. */

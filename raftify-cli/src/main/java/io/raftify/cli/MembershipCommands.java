@@ -30,7 +30,7 @@ final class MembershipCommands {
                 Describe.showMetadata(cli, directory);
                 return;
             }
-            JsonNode status = cli.member().get("");
+            JsonNode status = cli.memberForOutput().get("");
             cli.print(status, () -> {
                 Table table = new Table(text(status, "nodeId"), role(status));
                 table.row("cluster", text(status, "clusterName"));
@@ -96,7 +96,7 @@ final class MembershipCommands {
 
         @Override
         void run(Raftify cli) {
-            JsonNode status = cli.member().get("");
+            JsonNode status = cli.memberForOutput().get("");
             cli.print(status, () -> showMembers(cli, status));
         }
     }

@@ -139,6 +139,11 @@ public final class Raftify {
                 at(), authorization != null ? authorization : Credentials.header(null, userInfo()), authority);
     }
 
+    /** The member for a request whose answer goes to {@link #print}. Scripts get the JSON that the application writes. */
+    Member memberForOutput() {
+        return json ? member().withApplicationJson() : member();
+    }
+
     /** {@link URI#getUserInfo} is null if the host has an underscore. */
     private @Nullable String userInfo() {
         int end = at.getAuthority().lastIndexOf('@');

@@ -36,8 +36,8 @@ final class Reserve extends Subcommand {
     @Override
     void run(Raftify cli) {
         String duration = end.close ? "0s" : end.duration != null ? end.duration : "1h";
-        JsonNode status =
-                cli.member().post("reserve", Map.of("commands", String.join(",", commands), "duration", duration));
+        JsonNode status = cli.memberForOutput()
+                .post("reserve", Map.of("commands", String.join(",", commands), "duration", duration));
         String chosen = commands.isEmpty() ? "" : String.join(", ", commands) + " and ";
         cli.print(
                 status,

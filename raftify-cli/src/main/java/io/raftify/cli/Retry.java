@@ -22,7 +22,7 @@ final class Retry {
             long nextRequest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
             try {
                 request.put("timeoutMillis", Math.max(PAUSE_MILLIS, millisUntil(deadline)));
-                JsonNode status = cli.member().post(action, request);
+                JsonNode status = cli.memberForOutput().post(action, request);
                 boolean retried = !told.isEmpty();
                 cli.print(status, () -> show.accept(status, retried));
                 return;

@@ -12,7 +12,7 @@ final class Snapshot extends Subcommand {
 
     @Override
     void run(Raftify cli) {
-        JsonNode status = cli.member().post("snapshot", Map.of());
+        JsonNode status = cli.memberForOutput().post("snapshot", Map.of());
         cli.print(
                 status,
                 () -> cli.out().println("A snapshot covers all entries up to " + text(status, "snapshotIndex") + "."));

@@ -79,11 +79,11 @@ final class Timers extends Subcommand {
      * @param needsDeadLetters whether the request is unknown to preview 3
      */
     static Member checkedEndpoint(Raftify cli, @Nullable String task, boolean needsDeadLetters) {
-        Member endpoint = cli.member().endpoint("rafttimers");
+        Member endpoint = cli.memberForOutput().endpoint("rafttimers");
         if (task == null && !needsDeadLetters) {
             return endpoint;
         }
-        JsonNode summary = endpoint.get("?limit=0");
+        JsonNode summary = cli.member().endpoint("rafttimers").get("?limit=0");
         List<String> known = summary.path("tasks").findValuesAsString("task");
         if (task != null && !known.contains(task)) {
             throw new Failure(Failure.REFUSED, "There is no task '" + task + "'. Known tasks: " + known);

@@ -34,7 +34,25 @@ class JacksonSettingsTests {
             assertCommandsWork(member);
 
             assertThat(get(member, "raft").propertyNames()).contains("node_id").doesNotContain("nodeId");
-            assertThat(member.succeeds("snapshot", "--json").out()).contains("snapshot_index", "snapshotIndex");
+            assertThat(member.succeeds("snapshot", "--json").out())
+                    .contains("snapshot_index")
+                    .doesNotContain("snapshotIndex");
+        }
+    }
+
+    @Test
+    void scriptsKeepTheirTimestampsAndOmittedNulls() throws IOException {
+        try (WebMember member = start(
+                "--spring.jackson.default-property-inclusion=non_null",
+                "--spring.jackson.datatype.datetime.write-dates-as-timestamps=true")) {
+            member.addName();
+
+            JsonNode log = printed(member, "log");
+            assertThat(log.path(0).path("time").isNumber()).as("%s", log).isTrue();
+            assertThat(log).isEqualTo(get(member, "raft/log"));
+            assertThat(printed(member, "status").path("deployment").propertyNames())
+                    .containsExactlyElementsOf(
+                            get(member, "raft").path("deployment").propertyNames());
         }
     }
 
@@ -79,12 +97,19 @@ class JacksonSettingsTests {
         assertThat(member.succeeds("status").out()).contains("n1", "leader");
         assertThat(member.succeeds("members").out()).containsPattern("n1 +leader");
         assertThat(member.succeeds("log").out()).contains("add(").containsPattern("\\d{4}-\\d\\d-\\d\\d");
+        assertThat(printed(member, "status").propertyNames()).contains("nodeId");
+        assertThat(printed(member, "log").path(0).propertyNames()).contains("index");
+        assertThat(member.run("log", "--json", "-n", 1_000_000).err()).contains("must be between");
         assertThat(member.succeeds("snapshot").out()).containsPattern("up to \\d+");
         assertThat(member.succeeds("transfer", "n1").toString()).contains("already the leader");
         assertThat(member.run("log", "-n", 1_000_000).err()).contains("must be between");
         assertThat(member.succeeds("timers").out()).contains("a & b", "Listed 1 of 1");
         member.succeeds("timers", "cancel", "--task=remind & go", "--key=a & b");
         assertThat(member.succeeds("timers").out()).doesNotContain("a & b");
+    }
+
+    private static JsonNode printed(WebMember member, String command) {
+        return JsonMapper.shared().readTree(member.succeeds(command, "--json").out());
     }
 
     private WebMember start(String... settings) {
