@@ -39,7 +39,7 @@ public record RaftDescriptor(
         StorageDescriptor storage,
         List<CommandDescriptor> commands) {
 
-    static RaftDescriptor of(NodeStatus status, List<CommandDescriptor> commands) {
+    static RaftDescriptor of(NodeStatus status, long coveredIndex, List<CommandDescriptor> commands) {
         return new RaftDescriptor(
                 status.nodeId(),
                 status.clusterName(),
@@ -50,7 +50,7 @@ public record RaftDescriptor(
                 status.lastIndex(),
                 status.commitIndex(),
                 status.appliedIndex(),
-                status.snapshotIndex(),
+                Math.max(status.snapshotIndex(), Math.min(coveredIndex, status.appliedIndex())),
                 status.snapshotFailure(),
                 status.elections(),
                 status.caughtUp(),

@@ -96,7 +96,7 @@ public final class RaftEndpoint {
 
     @ReadOperation
     public RaftDescriptor raft() {
-        return RaftDescriptor.of(node.status(), commands.get());
+        return RaftDescriptor.of(node.status(), node.coveredIndex(), commands.get());
     }
 
     /** What can be looked at by itself. */

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftify.actuate.RaftEndpoint;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Referee;
+import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.deploy.Deployment;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,25 +62,37 @@ class ComparisonEntriesTests {
             long commits = meters.get("raftify.commit").timer().count();
             long applications = meters.get("raftify.apply").timer().count();
 
-            int commands = 0;
-            long stored;
-            do {
-                assertThat(++commands)
-                        .as("tries until a comparison follows the snapshot")
-                        .isLessThan(20);
-                long command = counter.add(null);
-                stored = node.snapshot().join();
-                await().atMost(PATIENCE).until(() -> node.status().appliedIndex() >= command + 2);
-            } while (node.status().appliedIndex() == stored);
+            long command = counter.add(null);
+            long stored = node.snapshot().join();
+            await().atMost(PATIENCE).until(() -> node.status().appliedIndex() >= command + 2);
 
-            assertThat(meters.get("raftify.commit").timer().count()).isEqualTo(commits + commands);
-            assertThat(meters.get("raftify.apply").timer().count()).isEqualTo(applications + commands);
-            NodeStatus idle = node.status();
-            assertThat(idle.snapshotIndex()).isEqualTo(idle.appliedIndex());
+            assertThat(meters.get("raftify.commit").timer().count()).isEqualTo(commits + 1);
+            assertThat(meters.get("raftify.apply").timer().count()).isEqualTo(applications + 1);
+            assertThat(stored).as("the snapshot includes a mark and its seal").isGreaterThanOrEqualTo(command + 2);
+            assertStaysCurrent(node, stored);
+
+            ((Deployment) Referee.of(members.bean(leader, ReplicatedStateMachine.class))).requestMark();
+            await().atMost(PATIENCE).until(() -> node.status().appliedIndex() == stored + 2);
+            assertThat(node.status().snapshotIndex())
+                    .as("after a late comparison")
+                    .isEqualTo(stored);
+            assertThat(new RaftEndpoint(node, List::of, Object::toString, event -> {})
+                            .raft()
+                            .snapshotIndex())
+                    .isEqualTo(stored + 2);
 
             long later = counter.add(null);
-            await().atMost(PATIENCE).until(() -> node.status().appliedIndex() > later);
-            assertThat(node.status().snapshotIndex()).isBetween(idle.snapshotIndex(), later - 1);
+            assertThat(node.coveredIndex()).isEqualTo(stored + 2);
+            RaftNode follower = members.bean(leader.equals("n1") ? "n2" : "n1", RaftNode.class);
+            follower.awaitApplied(later, PATIENCE).join();
+            assertStaysCurrent(follower, follower.snapshot().join());
         }
+    }
+
+    private static void assertStaysCurrent(RaftNode node, long stored) {
+        await().during(Duration.ofSeconds(1)).atMost(PATIENCE).untilAsserted(() -> {
+            NodeStatus idle = node.status();
+            assertThat(idle.snapshotIndex()).isEqualTo(stored).isEqualTo(idle.appliedIndex());
+        });
     }
 }

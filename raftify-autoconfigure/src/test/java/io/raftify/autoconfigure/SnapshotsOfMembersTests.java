@@ -8,7 +8,6 @@ import io.raftify.actuate.RaftHealthIndicator;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.engine.MemberFiles;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -69,11 +67,6 @@ class SnapshotsOfMembersTests {
         }
     }
 
-    private long storedIndex() throws IOException {
-        return Objects.requireNonNull(new MemberFiles(directory.resolve("n1")).snapshot())
-                .index();
-    }
-
     private static <T extends Throwable> @Nullable T cause(Throwable thrown, Class<T> type) {
         for (Throwable each = thrown; each != null; each = each.getCause()) {
             if (type.isInstance(each)) {
@@ -98,9 +91,7 @@ class SnapshotsOfMembersTests {
                     .isThrownBy(() -> snapshot(members))
                     .withMessageContaining("no room left");
 
-            assertThat(storedIndex()).isEqualTo(before);
-            assertThat(members.status("n1").snapshotIndex())
-                    .isLessThan(members.status("n1").appliedIndex());
+            assertThat(members.status("n1").snapshotIndex()).isEqualTo(before);
             journal.add("after it");
         } finally {
             Journal.failing = false;
@@ -109,7 +100,7 @@ class SnapshotsOfMembersTests {
         try (Members members = new Members(1, directory, Journals.class).start()) {
             Journal journal = members.bean("n1", Journal.class);
             assertThat(journal.lines()).containsExactly("in the first snapshot", "in the log", "after it");
-            assertThat(storedIndex()).isEqualTo(before);
+            assertThat(members.status("n1").snapshotIndex()).isEqualTo(before);
             assertThat(snapshot(members)).isGreaterThan(before);
         }
         try (Members members = new Members(1, directory, Journals.class).start()) {

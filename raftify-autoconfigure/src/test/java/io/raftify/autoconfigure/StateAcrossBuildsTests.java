@@ -7,7 +7,6 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.engine.MemberFiles;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import io.raftify.replication.RetiredCommand;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -54,8 +52,7 @@ class StateAcrossBuildsTests {
             snapshotEverywhere(members);
 
             for (String id : members.ids()) {
-                long snapshot = Objects.requireNonNull(new MemberFiles(directory.resolve(id)).snapshot())
-                        .index();
+                long snapshot = members.status(id).snapshotIndex();
                 restart(members, id, LaterBuild.class);
                 LaterHouse later = members.bean(id, LaterHouse.class);
                 assertThat(members.status(id).snapshotIndex())

@@ -549,6 +549,12 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public long coveredIndex() {
+        RunningMember member = runs.running();
+        return member == null ? status().snapshotIndex() : member.coveredIndex();
+    }
+
+    @Override
     public CompletableFuture<Long> snapshot() {
         return serve(RunningMember::snapshot, absent -> new NodeStoppedException("No snapshot: " + absent + "."));
     }

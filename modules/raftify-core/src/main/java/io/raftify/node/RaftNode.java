@@ -558,11 +558,22 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
-     * Writes a snapshot of the state machine now, unless one is being written.
+     * Writes a snapshot of the state machine, unless one is being written. Right after a command, it first waits until the members have
+     * compared their states, so that no entry follows the snapshot in an idle cluster. That wait ends with the next command, or after 2 s.
      *
      * @return completes with the last index that the snapshot covers
      */
     CompletableFuture<Long> snapshot();
+
+    /**
+     * The last entry after which the state was that of the newest snapshot. It exceeds {@link NodeStatus#snapshotIndex} if entries that
+     * only compare the members' states follow that snapshot. Callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default long coveredIndex() {
+        return status().snapshotIndex();
+    }
 
     /**
      * Returns unused disk space on every member, learners included, and erases from their data directories whatever was removed from

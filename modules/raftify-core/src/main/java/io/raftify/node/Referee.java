@@ -144,6 +144,11 @@ public interface Referee extends Standby, LeaderNotes {
         return true;
     }
 
+    /** Completes when the entries that follow the last command are applied, or are not worth waiting for. It never fails. */
+    default CompletableFuture<?> pendingComparison() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** The member needs a snapshot, but {@link #maySnapshot} was false. */
     default void snapshotDue() {}
 

@@ -57,6 +57,19 @@ public final class Snapshots {
         return snapshot;
     }
 
+    /** Like {@link #now}, once the event has happened. Unlike {@code thenCompose}, it does not wrap a failure. */
+    public CompletableFuture<Long> after(CompletableFuture<?> event) {
+        CompletableFuture<Long> snapshot = new CompletableFuture<>();
+        var unused = event.thenCompose(happened -> now().whenComplete((index, failure) -> {
+            if (failure == null) {
+                snapshot.complete(index);
+            } else {
+                snapshot.completeExceptionally(failure);
+            }
+        }));
+        return snapshot;
+    }
+
     /** An entry was applied. On a small disk, a moment later may be too late for the snapshot by which the log gets shorter. */
     public void applied() {
         if (!underWay.get() && applier.isSnapshotDue() && lookDue.compareAndSet(false, true)) {

@@ -304,7 +304,7 @@ public final class SelfRepair {
         RunningMember member = runs.running();
         if (member != null) {
             String divergence = member.divergence();
-            if (divergence == null || member.storedSnapshotIndex() >= snapshot.index()) {
+            if (divergence == null || member.status().snapshotIndex() >= snapshot.index()) {
                 // The leader has sent a snapshot meanwhile.
                 try {
                     evidence.clearIncoming();

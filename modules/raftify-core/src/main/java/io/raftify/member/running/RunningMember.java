@@ -468,9 +468,8 @@ public final class RunningMember implements Replica, PeerRules {
             Consensus consensus,
             ReplicaTables tables) {}
 
-    /** The index under which the newest snapshot is stored. The status may show a later one. */
-    public long storedSnapshotIndex() {
-        return applier.snapshotIndex();
+    public long coveredIndex() {
+        return applier.coveredIndex();
     }
 
     public Proposals proposals() {
@@ -514,7 +513,7 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     public CompletableFuture<Long> snapshot() {
-        return snapshots.now();
+        return snapshots.after(referee.pendingComparison());
     }
 
     public CompletableFuture<CompactionReport> compact(long index, Duration timeout) {

@@ -109,7 +109,7 @@ final class StatusView {
                 log.lastIndex(),
                 Math.max(log.commitIndex(), appliedIndex),
                 appliedIndex,
-                Math.max(applier.snapshotIndex(), Math.min(applier.coveredIndex(), appliedIndex)),
+                applier.snapshotIndex(),
                 applier.snapshotFailures(),
                 applier.snapshotFailure(),
                 listeners.elections(),

@@ -827,6 +827,11 @@ public final class Agreement {
         return standing == CONFIRMED && stored >= 0;
     }
 
+    /** Whether a seal covers the last command, and no further comparison has begun. */
+    public boolean isCompared() {
+        return isSealed() && openMark == 0 && !appending;
+    }
+
     private boolean isSealed() {
         return lastCommand < lastSeal.mark();
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -390,6 +391,12 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public boolean maySnapshot() {
         return !shell().isDoubted() && (isBesideEarlierRelease() || shell().ask(Agreement::mayStore));
+    }
+
+    @Override
+    public CompletableFuture<?> pendingComparison() {
+        boolean routine = !shell().company().alone() && !isBesideEarlierRelease() && !isUnderWay();
+        return routine && !watch().isLeaving() ? watch().pendingComparison() : CompletableFuture.completedFuture(null);
     }
 
     @Override

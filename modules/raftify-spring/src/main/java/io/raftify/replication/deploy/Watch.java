@@ -8,6 +8,7 @@ import io.raftify.replication.wire.StandingReport;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class Watch {
     private final Shell shell;
     private final LocalState state;
     private final Exposure exposure;
+    private final PendingComparison pending = new PendingComparison();
     private final long startedAt = System.nanoTime();
 
     // Set by any thread.
@@ -57,6 +59,10 @@ final class Watch {
     /** A follower keeps the wish until it reads a mark, in case it leads by then. */
     void comparisonDue(boolean due) {
         comparisonDue = due;
+    }
+
+    CompletableFuture<?> pendingComparison() {
+        return pending.after(exposure.lastCommand());
     }
 
     void snapshotDue() {
@@ -129,6 +135,7 @@ final class Watch {
         shell.append(now - idleSince > NOTE_NANOS
                 && !shell.company().alone()
                 && shell.rules().note() != null);
+        pending.look(lastCommand, now - idleSince, shell.rules().isCompared());
         if (waited != shell.waitsFor()) {
             waited = shell.waitsFor();
             waitingSince = now;
