@@ -64,6 +64,10 @@ class LostChangesTests {
                         "Room.players",
                         rooms -> rooms.get().players.remove(0)),
                 lost("nested map", "Room.scores", rooms -> rooms.get().scores.put("ann", 1)),
+                lost("rotated queue", "Room.turns", rooms -> {
+                    Room room = rooms.get();
+                    room.turns.add(room.turns.remove());
+                }),
                 lost("array", "Room.board", rooms -> rooms.get().board[0] = 2),
                 lost("large array", "Room.picture", rooms -> rooms.get().picture[7] = 1),
                 lost(
@@ -127,6 +131,11 @@ class LostChangesTests {
                                     return rooms.saveLater(room);
                                 })
                                 .join()),
+                correct("rotated queue is saved", rooms -> {
+                    Room room = rooms.get();
+                    room.turns.add(room.turns.remove());
+                    rooms.save(room);
+                }),
                 correct("saved child", rooms -> {
                     Player player = rooms.get().players.get(0);
                     player.ready = true;
@@ -193,6 +202,16 @@ class LostChangesTests {
 
         assertThat(watch.endTest()).hasSize(1);
         assertThat(output).containsOnlyOnce(warning);
+    }
+
+    @Test
+    void adviceSaysThatACommandMustNotOnlyChangeItsArgument() {
+        open();
+
+        assertThat(watch.endTest())
+                .singleElement()
+                .asString()
+                .contains("must look the object up in the state or store the copy");
     }
 
     private void open() {

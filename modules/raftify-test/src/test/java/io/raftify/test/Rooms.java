@@ -4,7 +4,9 @@ import io.raftify.annotation.Derived;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ class Rooms {
         boolean open;
         List<Player> players = new ArrayList<>();
         Map<String, Integer> scores = new HashMap<>();
+        Deque<String> turns = new ArrayDeque<>(List.of("bob", "ann"));
         int[] board = {1, 2};
         byte[] picture = new byte[2000];
 

@@ -6,9 +6,13 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +99,7 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
         List<List<@Nullable Object>> added = elementsOnlyIn(now, parts);
         List<List<@Nullable Object>> removed = elementsOnlyIn(parts, now);
         if (Values.areSame(removed, added, reader)) {
-            return List.of();
+            return isQueueOfEntity() ? changedPositions(now, reader) : List.of();
         }
         if (owner == null) {
             // A caller may filter a result. It may also extend a container that the query must have built for it.
@@ -107,6 +111,15 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
         }
         return changedContent(
                 new ArrayList<>(added), removed.size() > added.size() ? new ArrayList<>(removed) : List.of(), now);
+    }
+
+    /** A caller may sort a list for display, and a priority queue orders itself. The order of any other queue is data. */
+    private boolean isQueueOfEntity() {
+        if (owner == null || object instanceof PriorityQueue<?> || object instanceof PriorityBlockingQueue<?>) {
+            return false;
+        }
+        Class<?> type = object instanceof LinkedList<?> ? owner.getType() : object.getClass();
+        return Queue.class.isAssignableFrom(type) && !List.class.isAssignableFrom(type);
     }
 
     private List<Change> changedContent(List<@Nullable Object> added, List<@Nullable Object> removed, Parts now) {

@@ -75,7 +75,9 @@ final class Place {
         return String.join(", ", changed) + (changed.size() == 1 ? " was" : " were")
                 + " changed on a copy, and the change is lost. " + method + " returned that copy to "
                 + callers.describe()
-                + ". Make the change in a command, or pass the copy to one. If the change is deliberate, add the method that makes it ("
+                + ". Make the change in a command, or pass the copy to one."
+                + " That command must look the object up in the state or store the copy, because its arguments are copies too."
+                + " If the change is deliberate, add the method that makes it ("
                 + String.join(" or ", callers.names()) + ") to '" + WatchSettings.IGNORE + "'.";
     }
 }
