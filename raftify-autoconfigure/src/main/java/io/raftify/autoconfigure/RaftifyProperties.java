@@ -82,7 +82,7 @@ record RaftifyProperties(
 
     /**
      * @param check What to do at the start about code of replicated beans that could make members differ: 'warn' in the
-     *     log, 'fail' to start on findings in a bean's own packages, 'strict' to fail on all findings, or 'off'.
+     *     log, 'fail' to start on findings in a bean's own packages, 'strict' to fail on all but advice, or 'off'.
      *     Commands called past their proxy are refused in any case.
      */
     record Determinism(@DefaultValue("warn") DeterminismCheck check) {}

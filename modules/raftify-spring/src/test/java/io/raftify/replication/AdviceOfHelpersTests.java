@@ -9,6 +9,8 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.FormatFeature;
+import io.raftify.node.Referee;
+import io.raftify.replication.wire.LeaderNote;
 import io.raftify.testnode.SingleMemberNode;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Validator;
@@ -183,6 +185,28 @@ class AdviceOfHelpersTests {
                 NestedAdviceTests.Validating.class,
                 Bookings.class,
                 Checker.class);
+    }
+
+    @Test
+    void validationReplacesThatMessageOnlyInAnEntryOfPreview5() {
+        with(
+                context -> {
+                    Referee referee = Referee.of(context.getBean(ReplicatedStateMachine.class));
+                    Bookings bookings = context.getBean(Bookings.class);
+
+                    referee.applying(entryWith(LeaderNote.newBuilder().setEarlierBuild(7)));
+                    assertThatThrownBy(bookings::book).hasMessageMatching("adults: .*, rooms: .*");
+
+                    referee.applying(entryWith(LeaderNote.newBuilder().setBuild(7)));
+                    assertThatThrownBy(bookings::book).hasMessage("E42");
+                },
+                NestedAdviceTests.Validating.class,
+                Bookings.class,
+                Checker.class);
+    }
+
+    private static Referee.Logged entryWith(LeaderNote.Builder note) {
+        return new Referee.Logged(1, 1, true, note.build().toByteString().asReadOnlyByteBuffer());
     }
 
     @Test

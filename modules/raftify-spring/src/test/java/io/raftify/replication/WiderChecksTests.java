@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.advice;
+import static io.raftify.replication.ReplicationTestSupport.checking;
 import static io.raftify.replication.ReplicationTestSupport.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,6 +121,38 @@ class WiderChecksTests {
         assertThat(failure(shop(helper + "@ReplicatedCommand(\"twice\")" + twice)))
                 .isEmpty();
         assertThat(failure(shop(helper + twice))).contains("past the proxy");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ledger", "Archive", "Counting"})
+    void aFindingThatWasIndirectStaysIndirect(String bean) throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+            static int saved;
+            public static class Prices {
+                @ReplicatedState final Map<String, Long> all = new HashMap<>();
+                @ReplicatedCommand("clear") public void clear() { all.clear(); }
+                @ReplicatedQuery public long sum() { long sum = 0; for (long each : all.values()) sum += each; return sum; }
+            }
+            public static class Ledger {
+                @org.springframework.beans.factory.annotation.Autowired Prices prices;
+                @ReplicatedCommand("close") public long close() { return prices.sum(); }
+            }
+            public static class Archive implements StreamedState {
+                @ReplicatedCommand("save") public void save() { saved++; }
+                public io.raftify.node.StateSnapshot snapshot() { int fixed = saved; return out -> out.write(fixed); }
+                public void restore(java.io.InputStream in) throws java.io.IOException { saved = in.read(); }
+            }
+            public static class Statistics { int calls; void count() { calls++; } }
+            public static class Counting {
+                @ReplicatedState int total;
+                @org.springframework.beans.factory.annotation.Autowired org.springframework.beans.factory.ObjectProvider<Statistics> statistics;
+                @ReplicatedCommand("add") public void add() { total++; statistics.getObject().count(); }
+            }
+            """);
+        ApplicationContextRunner context = app.context("Prices", "Statistics", bean);
+
+        assertThat(failure(checking(DeterminismCheck.FAIL, context))).isEmpty();
+        assertThat(failure(checking(DeterminismCheck.STRICT, context))).contains("could make members differ");
     }
 
     @Test

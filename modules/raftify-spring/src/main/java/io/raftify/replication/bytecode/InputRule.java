@@ -37,6 +37,8 @@ final class InputRule {
             Set.of(Cause.CLOCK, Cause.RANDOM, Cause.KOTLIN_RANDOM, Cause.UUID, Cause.DEFAULT_ZONE, Cause.LOCALE);
     private static final Set<Cause> SETTINGS = Set.of(Cause.PROPERTY, Cause.COPIED_SETTING);
     private static final Set<Cause> EXTERNAL = Set.of(Cause.IO, Cause.EVENT, Cause.GENERATED);
+    private static final Pattern IO_IN_PREVIEW_5 = Pattern.compile(
+            "org/springframework/(core/io/\\S*Resource(Loader|PatternResolver)|context/ApplicationEventPublisher) ");
     private static final String KOTLIN_RANDOM = "kotlin/random/Random";
 
     /** Calls on a clock or generator. One that the command has created is as good as its inputs; one in a field restarts with the process. */
@@ -82,7 +84,7 @@ final class InputRule {
         for (Call call : reach.calls().toList()) {
             Signature signature = reach.signature(call);
             if (signature != null && !call.name().equals("<init>")) {
-                known.computeIfAbsent(signature, this::causeByAllSupertypes)
+                known.computeIfAbsent(signature, this::causeInPreview5)
                         .filter(cause -> EXTERNAL.contains(cause) && !isHarmless(cause, call))
                         .ifPresent(cause -> found.add(call));
             }
@@ -90,9 +92,9 @@ final class InputRule {
         return found;
     }
 
-    private Optional<Cause> causeByAllSupertypes(Signature call) {
+    private Optional<Cause> causeInPreview5(Signature call) {
         return keysOf(call, Classes.withSupertypes(call.owner()))
-                .flatMap(Cause::of)
+                .flatMap(key -> IO_IN_PREVIEW_5.matcher(key).lookingAt() ? Stream.of(Cause.IO) : Cause.of(key))
                 .findFirst();
     }
 

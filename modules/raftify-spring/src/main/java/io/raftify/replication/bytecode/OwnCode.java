@@ -1,5 +1,7 @@
 package io.raftify.replication.bytecode;
 
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.asm.Type;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.CallGraph.Body;
 import io.raftify.replication.bytecode.CallGraph.Signature;
@@ -25,7 +27,9 @@ final class OwnCode {
     private final Reach reach;
 
     /** Most starts have no finding, and never ask. */
-    private final SingletonSupplier<Set<Code>> methods = SingletonSupplier.of(this::find);
+    private final SingletonSupplier<Set<Code>> methods = SingletonSupplier.of(() -> find(true));
+
+    private final SingletonSupplier<Set<Code>> withMarkedState = SingletonSupplier.of(() -> find(false));
 
     OwnCode(Reach reach) {
         this.reach = reach;
@@ -33,6 +37,11 @@ final class OwnCode {
 
     boolean contains(Site site) {
         return methods.obtain().contains(site.code());
+    }
+
+    /** As {@link #contains}, without the beans that serialize themselves. Their snapshots may include any field. */
+    boolean isOfBeanWithMarkedState(Site site) {
+        return withMarkedState.obtain().contains(site.code());
     }
 
     /** Where the order of a value comes from within a bean's packages. Unlike a {@link Trace}, it also follows the calls of the bean's constructors. */
@@ -45,9 +54,10 @@ final class OwnCode {
                 .toList();
     }
 
-    private Set<Code> find() {
+    private Set<Code> find(boolean includesStreamed) {
         Map<Class<?>, List<Signature>> byBean =
                 reach.entries().stream().collect(Collectors.groupingBy(reach.state()::beanOf));
+        byBean.keySet().removeIf(bean -> !includesStreamed && reach.state().isStreamed(bean));
         Set<Code> found = new HashSet<>();
         byBean.forEach((bean, entries) -> {
             Set<String> packages =
@@ -61,6 +71,11 @@ final class OwnCode {
         return found;
     }
 
+    private boolean isQueryOfAnotherBean(Body body, Class<?> bean) {
+        return !body.owner().isAssignableFrom(bean)
+                && BeanClasses.isAnnotated(reach.code(body).annotations(), Type.getDescriptor(ReplicatedQuery.class));
+    }
+
     /** The bean's own {@link Program} adds the methods of its inner classes, and of other objects that are given the bean. */
     private Stream<Code> runBy(Code method, Class<?> bean, Predicate<Class<?>> isNear) {
         Stream<Body> called = method.calls()
@@ -69,7 +84,8 @@ final class OwnCode {
                         .filter(body -> body.owner().isAssignableFrom(named.owner())
                                 || body.owner().isAssignableFrom(bean)));
         return Stream.concat(
-                called.filter(body -> isNear.test(body.owner())).map(reach::code),
+                called.filter(body -> isNear.test(body.owner()) && !isQueryOfAnotherBean(body, bean))
+                        .map(reach::code),
                 reach.files()
                         .programsWith(method)
                         .flatMap(program -> program.runBy(method)

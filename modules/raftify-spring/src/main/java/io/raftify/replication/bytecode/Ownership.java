@@ -69,7 +69,7 @@ final class Ownership {
         return captured;
     }
 
-    /** Whether the trace passed a lambda's parameter, a stream or a new container, and not only fields and elements. */
+    /** Whether the trace passed a lambda's parameter, the lookup of a bean, a stream or a new container, and not only fields and elements. */
     boolean isIndirect() {
         return indirect;
     }
@@ -131,6 +131,7 @@ final class Ownership {
         if (call.is(SAME)) {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
+            indirect |= call.owner().startsWith("org/springframework/");
             trace.add(first, within(ELEMENT, path), step.calls());
         } else if (isFollowedCast(call)) {
             indirect = true;

@@ -162,7 +162,11 @@ final class StateFields {
 
     /** Whether the field's bean serializes itself, and so may include it. */
     boolean isStreamed(Field field) {
-        return streamedClasses.contains(field.getDeclaringClass());
+        return isStreamed(field.getDeclaringClass());
+    }
+
+    boolean isStreamed(Class<?> bean) {
+        return streamedClasses.contains(bean);
     }
 
     /** Whether the field is replicated itself, or belongs to an object of the state. */

@@ -46,7 +46,7 @@ record WriteRule(Reach reach, Findings findings) {
                     boolean basic = write.direct()
                             && (site.opcode() == Opcodes.PUTSTATIC
                                     || reach.state().isOfABean(root))
-                            && findings.own().contains(site);
+                            && findings.own().isOfBeanWithMarkedState(site);
                     if (site instanceof Call call && call.is(ENQUEUES)) {
                         findings.add(Cause.UNREPLICATED_QUEUE, site, write.describe(nameOf(root)), basic);
                     } else if (site instanceof Call call && SinkRule.emits(call)) {
