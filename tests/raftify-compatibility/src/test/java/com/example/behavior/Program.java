@@ -10,12 +10,15 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Program {
 
-    /** For each changelog entry that the program is about, a phrase that no other entry has. */
-    String[] notices();
+    /** For each changelog entry of preview 5 that the program is about, a phrase that no other entry has. */
+    String[] notices() default {};
 
     String onPreview4();
 
     String onPreview5();
+
+    /** The observation of preview 6 if the program does not work there. Empty if it is that of this version. */
+    String brokenOnPreview6() default "";
 
     /** Why {@code raftify.compatibility=preview-4} does not bring back the observation of preview 4. Empty if it does. */
     String notRestored() default "";

@@ -27,6 +27,7 @@ public final class Programs {
                         ClientPrograms.class,
                         ClusterPrograms.class,
                         CoordinationPrograms.class,
+                        RestoredPrograms.class,
                         StartupPrograms.class,
                         ValuePrograms.class)
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))

@@ -29,6 +29,10 @@ final class Jvm {
                 .toList();
     }
 
+    static String join(List<Path> classPath) {
+        return classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
     /** Whether a class path entry holds the main classes of a raftify module. */
     static boolean isProduct(Path entry) {
         String name = entry.getFileName().toString();
@@ -40,16 +44,17 @@ final class Jvm {
     }
 
     static ProcessBuilder command(List<Path> classPath, List<String> options, Class<?> main, List<String> arguments) {
+        return command(classPath, options, main.getName(), arguments);
+    }
+
+    static ProcessBuilder command(List<Path> classPath, List<String> options, String main, List<String> arguments) {
         List<String> command =
                 new ArrayList<>(List.of(Processes.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(options);
-        command.add(main.getName());
+        command.add(main);
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment()
-                .put(
-                        "CLASSPATH",
-                        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        builder.environment().put("CLASSPATH", join(classPath));
         return builder;
     }
 

@@ -17,9 +17,13 @@ final class ReleaseBuild {
 
     private static final String PROPERTY = "raftify.release.build";
     private static final String CLASS_PATH_FILE = "target/cp.txt";
+    private static final String WITH_KOTLIN_TESTS = "-Dextended.modules.skip=false";
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
     private static final Set<String> APPLICATION_MODULES =
             Set.of("sample-app", "raftify-rocksdb", "raftify-coordination", "raftify-cli");
+
+    /** These test the releases before them, or inject faults for minutes. */
+    private static final Set<String> IGNORED_MODULES = Set.of("raftify-compatibility", "raftify-chaos", "raftify-bom");
 
     /** The sample application does not bundle these, so they come from this build. */
     private static final String ADAPTED_LIBRARIES = "(shedlock|bucket4j|spring-integration).*";
@@ -39,9 +43,15 @@ final class ReleaseBuild {
         return of(release, "application", APPLICATION_MODULES::contains);
     }
 
-    /** Builds the modules that match, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
-    static ReleaseBuild withTests(Release release, Predicate<String> wanted) throws IOException, InterruptedException {
-        return of(release, "tests", wanted, "dependency:build-classpath", "-Dmdep.outputFile=" + CLASS_PATH_FILE);
+    /** Builds the {@link #testedModules}, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
+    static ReleaseBuild withTests(Release release) throws IOException, InterruptedException {
+        return of(
+                release,
+                "tests",
+                module -> !IGNORED_MODULES.contains(module),
+                WITH_KOTLIN_TESTS,
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=" + CLASS_PATH_FILE);
     }
 
     /** Builds from git history, and caches that in {@code target}. {@value #PROPERTY} can name a build of the latest release. */
@@ -61,7 +71,8 @@ final class ReleaseBuild {
         }
         ReleaseBuild build = new ReleaseBuild(release, sources.toRealPath(), cache);
         Path built = sources.resolve("built-" + purpose);
-        if (!Files.exists(built)) {
+        // The build of the tests includes that of the application.
+        if (!Files.exists(built) && !Files.exists(sources.resolve("built-tests"))) {
             build.build(build.modules().stream().filter(wanted).toList(), List.of(goals), log);
             Files.createFile(built);
         }
@@ -105,6 +116,33 @@ final class ReleaseBuild {
         return modulePaths().stream()
                 .map(path -> path.substring(path.lastIndexOf('/') + 1))
                 .toList();
+    }
+
+    List<String> testedModules() throws IOException {
+        return modules().stream()
+                .filter(module -> !IGNORED_MODULES.contains(module))
+                .toList();
+    }
+
+    /** The third-party libraries of all tested modules. */
+    List<Path> libraries() throws IOException {
+        return allTestDependencies()
+                .filter(entry -> !entry.startsWith(checkout))
+                .toList();
+    }
+
+    /** The modules that users depend on, and the {@link #libraries}. */
+    List<Path> productClassPath() throws IOException {
+        return Stream.concat(allTestDependencies().filter(Jvm::isProduct), libraries().stream())
+                .toList();
+    }
+
+    private Stream<Path> allTestDependencies() throws IOException {
+        List<Path> entries = new ArrayList<>();
+        for (String module : testedModules()) {
+            entries.addAll(testDependencies(module));
+        }
+        return entries.stream().distinct();
     }
 
     /** A module's directory, relative to the checkout. Up to preview 4, all modules are at the top level. */

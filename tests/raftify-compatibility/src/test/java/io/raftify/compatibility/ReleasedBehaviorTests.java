@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Runs the {@link Programs} that notice the changes of preview 5, on both releases and on this version. This version behaves like
+ * Runs the {@link Programs} that notice the changes of previews 5 and 6, on previews 4 to 6 and on this version. This version behaves like
  * preview 5 by default, and like preview 4 with {@code raftify.compatibility=preview-4}. Each exception has its reason in the program's
  * annotation. {@value #FILTER} selects programs by a regular expression.
  */
@@ -47,6 +47,16 @@ class ReleasedBehaviorTests {
     @Tag("slow")
     void preview5BehavesAsRecorded() throws Exception {
         assertObserved("preview-5", ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath(), "", Program::onPreview5);
+    }
+
+    @Test
+    @Tag("slow")
+    void preview6BehavesAsRecorded() throws Exception {
+        assertObserved(
+                "preview-6",
+                ReleaseBuild.of(Release.PREVIEW_6).recorderClassPath(),
+                "",
+                program -> program.brokenOnPreview6().isEmpty() ? byDefault(program) : program.brokenOnPreview6());
     }
 
     @Test

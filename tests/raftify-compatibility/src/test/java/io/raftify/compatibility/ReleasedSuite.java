@@ -25,9 +25,6 @@ final class ReleasedSuite {
     /** A JUnit tag expression that replaces the default, which leaves out the release's slow tests. */
     static final String TAGS_PROPERTY = "raftify.release.tags";
 
-    /** These test the releases before them, or inject faults for minutes. */
-    private static final Set<String> IGNORED_MODULES = Set.of("raftify-compatibility", "raftify-chaos", "raftify-bom");
-
     private static final String AUTO_CONFIGURATIONS = "META-INF/spring/.*\\.AutoConfiguration\\.imports";
 
     /** The tests wait for members most of the time. */
@@ -40,10 +37,8 @@ final class ReleasedSuite {
 
     ReleasedSuite(Release release) throws IOException, InterruptedException {
         this.release = release;
-        build = ReleaseBuild.withTests(release, module -> !IGNORED_MODULES.contains(module));
-        modules = build.modules().stream()
-                .filter(module -> !IGNORED_MODULES.contains(module))
-                .toList();
+        build = ReleaseBuild.withTests(release);
+        modules = build.testedModules();
         classPath = new UpgradedClassPath(build, modules);
     }
 

@@ -74,7 +74,7 @@ class ReleasedTestsTests {
         return problems;
     }
 
-    private static Set<String> listedIn(Path file) throws IOException {
+    static Set<String> listedIn(Path file) throws IOException {
         Set<String> names = new TreeSet<>();
         for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
             if (!line.isBlank() && !line.startsWith("#")) {

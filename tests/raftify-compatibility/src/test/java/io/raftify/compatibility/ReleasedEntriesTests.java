@@ -1,0 +1,138 @@
+package io.raftify.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.member.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * An entry is applied as the release that wrote it applied it. Each release runs {@value #SOURCE} and is killed. This version then
+ * replays its log, in the test kit and as a member. Add an observation there for each change that a command can notice.
+ */
+@Tag("slow")
+class ReleasedEntriesTests {
+
+    private static final String SOURCE = "src/test/replay/Hotel.java";
+    private static final Path WORK = Path.of("target", "released-entries").toAbsolutePath();
+    private static final String VALIDATION = "(hibernate-validator|jakarta.validation-api|classmate|jboss-logging)-.*";
+
+    private static final List<String> ON_PREVIEW_5 = List.of(
+            "own message: adults: none, rooms: none",
+            "generated message: count.adults: none, count.rooms: none",
+            "retry: 2",
+            "transaction: true",
+            "limit: 80",
+            "eviction: true",
+            "transient argument: 30",
+            "transient result: 5");
+
+    private static final List<String> ON_PREVIEW_6 = List.of(
+            "own message: E42",
+            "generated message: count.adults: none, count.rooms: none",
+            "retry: taken",
+            "transaction: false",
+            "limit: 80",
+            "eviction: true",
+            "transient argument: 0",
+            "transient result: 0");
+
+    /** The application's classes, and the libraries that this module lacks. */
+    private static final List<Path> application = new ArrayList<>();
+
+    private final int port = FreePorts.one();
+
+    @BeforeAll
+    static void compileAgainstPreview5() throws Exception {
+        FileSystemUtils.deleteRecursively(WORK);
+        Path classes = Files.createDirectories(WORK.resolve("hotel"));
+        ReleaseBuild build = ReleaseBuild.withTests(Release.PREVIEW_5);
+        application.add(classes);
+        build.testDependencies("raftify-spring").stream()
+                .filter(jar -> jar.getFileName().toString().matches(VALIDATION))
+                .forEach(application::add);
+        String classPath = Jvm.join(withApplication(build.recorderClassPath()));
+
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-parameters",
+                                "-cp",
+                                classPath,
+                                "-d",
+                                classes.toString(),
+                                SOURCE))
+                .isZero();
+    }
+
+    @Test
+    void entriesOfPreview5KeepTheirEffect() throws Exception {
+        assertReplayed(Release.PREVIEW_5, ON_PREVIEW_5);
+    }
+
+    @Test
+    void entriesOfPreview6KeepTheirEffect() throws Exception {
+        assertReplayed(Release.PREVIEW_6, ON_PREVIEW_6);
+    }
+
+    private void assertReplayed(Release release, List<String> answer) throws Exception {
+        Path before = WORK.resolve(release.revision()).resolve("before");
+        Path after = before.resolveSibling("after");
+        String data = before.resolveSibling("data").toString();
+        List<String> state = answer.stream()
+                .filter(line -> !line.startsWith("transient result"))
+                .toList();
+
+        run(ReleaseBuild.of(release).recorderClassPath(), before, data, "old-call");
+        run(Jvm.classPath(), after, data, "old-call", "new-call");
+
+        assertThat(Files.readAllLines(before.resolve("old-call")))
+                .as("the release's answer")
+                .isEqualTo(answer);
+        assertThat(Files.readAllLines(after.resolve("state")))
+                .as("the member's state")
+                .isEqualTo(state);
+        assertThat(Files.readAllLines(after.resolve("test-kit")))
+                .as("the test kit's state")
+                .hasSameElementsAs(state);
+        assertThat(Files.readAllLines(after.resolve("old-call")))
+                .as("the answer to a retry")
+                .isEqualTo(answer);
+        assertThat(Files.readAllLines(after.resolve("new-call")))
+                .as("the answer to a new call")
+                .isEqualTo(ON_PREVIEW_6);
+    }
+
+    private void run(List<Path> raftify, Path directory, String... arguments) throws IOException, InterruptedException {
+        Path log = Files.createDirectories(directory).resolve("member.log");
+        List<String> options = List.of(
+                "-Xmx384m",
+                "-Draftify.node-id=n1",
+                "-Draftify.cluster.peers.n1=127.0.0.1:" + port,
+                "-Draftify.proposal.timeout=60s",
+                "-Draftify.read.timeout=60s");
+        ProcessBuilder member =
+                Jvm.command(withApplication(raftify), options, "com.example.replay.Hotel", List.of(arguments));
+
+        assertThat(Jvm.succeeds(member.directory(directory.toFile()), log))
+                .as("The member served; see %s", log)
+                .isTrue();
+    }
+
+    private static List<Path> withApplication(List<Path> raftify) {
+        List<Path> classPath = new ArrayList<>(application);
+        classPath.addAll(raftify);
+        return classPath;
+    }
+}
