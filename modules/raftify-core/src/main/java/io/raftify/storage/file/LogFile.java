@@ -134,6 +134,8 @@ final class LogFile implements Closeable {
     }
 
     ByteBuffer readAll() throws IOException {
+        // A running member may have extended the file since it was opened.
+        size = disk.size();
         return read(0, Math.toIntExact(size));
     }
 

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
@@ -152,11 +153,25 @@ final class LogFiles implements Closeable {
 
     private void read() throws IOException, DamagedException {
         long lastSynced = lastSynced(); // first: a member may go on writing
+        Deque<LogFile> unread = new ArrayDeque<>();
+        try {
+            // A member can delete files faster than they are read, but a file that is open stays readable.
+            for (Path path : LogFileNames.in(directory)) {
+                unread.add(LogFile.open(path, sync != null));
+            }
+            read(unread, lastSynced);
+        } finally {
+            unread.forEach(LogFile::close);
+        }
+    }
+
+    private void read(Deque<LogFile> unread, long lastSynced) throws IOException, DamagedException {
         String readUpTo = "";
         String gap = null;
         byte[] unsynced = new byte[0];
-        for (Path path : LogFileNames.in(directory)) {
-            LogFile file = LogFile.open(path, sync != null);
+        while (!unread.isEmpty()) {
+            LogFile file = unread.remove();
+            Path path = file.path();
             files.add(file);
             ByteBuffer content = file.readAll();
             int at = 0;
