@@ -70,6 +70,8 @@ class JpaAdviceTests {
                 .containsSubsequence(
                         "Author.books is the inverse side",
                         "Book.author refers to an entity",
+                        "no foreign key",
+                        "migration script",
                         "Base.version has @Version",
                         "Base.id has a generated value",
                         "Author has a unique constraint",
@@ -99,7 +101,8 @@ class JpaAdviceTests {
     void aReferenceNeedsNoAnnotationAndAPartMayReferToItsOwnRoot(CapturedOutput output) throws IOException {
         assertThat(start(REPOSITORIES + UNMAPPED, output, true))
                 .contains("Book.editor refers to an entity", "also Chapter.guest")
-                .contains("no foreign key", "that the entity exists", "nothing refers to it", "migration script")
+                .contains("that the entity exists", "nothing refers to it")
+                .doesNotContain("foreign key", "migration script")
                 .doesNotContain("Chapter.book", "Book.chapters");
     }
 

@@ -44,14 +44,22 @@ final class JpaCheck {
     private static final Pattern MAPPING = Pattern.compile(
             "(jakarta|javax)\\.persistence|org\\.(hibernate\\.annotations|springframework\\.data\\.annotation)");
 
+    private static final String KEEP_THE_ID =
+            "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up.";
+
     /** In the order of danger. The pattern matches an annotation's simple name, followed by the attributes that differ from their defaults. */
     private enum Loss {
         INVERSE_SIDE(
                 ".* mappedBy.*",
                 "is the inverse side of a relation (mappedBy): it stays empty unless your code fills it. If its objects have a repository, remove the field and ask that repository. If they are parts of this entity, fill the field and remove the attribute."),
+        JPA_REFERENCE(
+                "",
+                KEEP_THE_ID
+                        + " An id has no foreign key, so check in the saving command that the entity exists, and in the deleting command that nothing refers to it. Also check each unique index in the saving command: the start cannot see one that only a migration script declares."),
         REFERENCE(
                 "",
-                "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up. An id has no foreign key, so check in the saving command that the entity exists, and in the deleting command that nothing refers to it. Also check each unique index in the saving command: the start cannot see one that only a migration script declares."),
+                KEEP_THE_ID
+                        + " Check in the saving command that the entity exists, and in the deleting command that nothing refers to it."),
         VERSION(
                 "Version",
                 "has @Version, which is ignored, so a stale copy can overwrite a newer one. Compare and increment the version in save, and remove the annotation."),
@@ -130,7 +138,7 @@ final class JpaCheck {
             List<Method> saves = bean.commands().keySet().stream()
                     .filter(command -> takes(command, bean.type(), type.raw()))
                     .toList();
-            boolean mapped = annotationsOf(type.raw()).anyMatch(name -> name.startsWith("Entity"));
+            boolean mapped = isJpaEntity(type);
             if (mapped
                     || (type.kind() == ValueType.Kind.CLASS && ReflectionUtils.findField(type.raw(), "id") != null)) {
                 entities.putIfAbsent(type, bean.name());
@@ -139,6 +147,10 @@ final class JpaCheck {
                 }
             }
         });
+    }
+
+    private static boolean isJpaEntity(ValueType type) {
+        return annotationsOf(type.raw()).anyMatch(name -> name.startsWith("Entity"));
     }
 
     private static boolean takes(Method command, Class<?> bean, Class<?> entity) {
@@ -167,7 +179,7 @@ final class JpaCheck {
                                             && (holder.equals(root) || !target.equals(root)))) {
                         String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
                         if (!found.getOrDefault(Loss.INVERSE_SIDE, Map.of()).containsKey(name)) {
-                            add(Loss.REFERENCE, name, bean);
+                            add(isJpaEntity(root) ? Loss.JPA_REFERENCE : Loss.REFERENCE, name, bean);
                         }
                     }
                 }));
