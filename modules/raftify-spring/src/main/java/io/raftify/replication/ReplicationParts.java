@@ -164,7 +164,7 @@ final class ReplicationParts {
         this.rollback = rollback;
         this.compatibility = compatibility;
         this.exits = new StateExits(gate, compatibility);
-        this.copyWatch = new CopyWatch(context.environment(), exits::partsReader);
+        this.copyWatch = new CopyWatch(context.environment(), exits::partsReader, catalog::beans);
         this.caches = new CommandCaches(context.beanFactory());
         this.advice = new NestedAdvice(gate, caches);
         this.thrownHere = new ThrownHere(exits);
@@ -297,7 +297,8 @@ final class ReplicationParts {
                 ofPreview5,
                 timers,
                 thrownHere,
-                watch);
+                watch,
+                copyWatch);
     }
 
     History history(StateDigests digests, Checkpoints checkpoints) {

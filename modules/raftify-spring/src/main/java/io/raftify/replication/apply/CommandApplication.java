@@ -9,6 +9,8 @@ import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.lost.CommandInspection;
+import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.CommandWatch;
@@ -64,6 +66,7 @@ public final class CommandApplication {
     private final TimerAccess timers;
     private final ThrownHere thrownHere;
     private final CommandWatch watch;
+    private final CopyWatch copyWatch;
     private final WrittenForms forms = new WrittenForms();
 
     public CommandApplication(
@@ -75,7 +78,8 @@ public final class CommandApplication {
             BooleanSupplier ofPreview5,
             TimerAccess timers,
             ThrownHere thrownHere,
-            CommandWatch watch) {
+            CommandWatch watch,
+            CopyWatch copyWatch) {
         this.state = state;
         this.gate = gate;
         this.scopes = scopes;
@@ -85,6 +89,7 @@ public final class CommandApplication {
         this.timers = timers;
         this.thrownHere = thrownHere;
         this.watch = watch;
+        this.copyWatch = copyWatch;
     }
 
     /** Runs it, alone. */
@@ -266,6 +271,7 @@ public final class CommandApplication {
             throws ThrownException {
         Object result = null;
         Throwable cause = null;
+        CommandInspection inspection = copyWatch.inspect(command.seed(), command.arguments());
         try (budget) {
             budget.open();
             result = command.target().invoke(Signatures.called(command.method(), command.arguments(), context));
@@ -278,6 +284,9 @@ public final class CommandApplication {
             cause = new IllegalStateException(budget.rejection());
         }
         if (cause == null) {
+            if (inspection != null) {
+                inspection.returned(result, context.effects().events(), budget.hasWrites());
+            }
             return result;
         }
         // Before an atomic command is undone: it says what there was.

@@ -13,6 +13,7 @@ import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.Sha256;
 import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.lost.WatchedCall;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
@@ -87,8 +88,8 @@ public final class CommandCaller implements TaskProposer {
     }
 
     /** Waits for the method's value; throws its exception, or what says which other fate the call had. */
-    @Nullable Object call(ReplicatedMethod method, @Nullable Object[] arguments) throws Exception {
-        Call call = new Call(method);
+    @Nullable Object call(ReplicatedMethod method, @Nullable Object[] arguments, @Nullable WatchedCall watched) throws Exception {
+        Call call = new Call(method, watched);
         if (call.detaching != null) {
             return call.detaching.continueIn(
                     start(call, arguments), method.method().getReturnType());
@@ -111,8 +112,9 @@ public final class CommandCaller implements TaskProposer {
     }
 
     /** Like {@link #call}, but does not wait. */
-    CompletableFuture<@Nullable Object> start(ReplicatedMethod method, @Nullable Object[] arguments) {
-        Call call = new Call(method);
+    CompletableFuture<@Nullable Object> start(
+            ReplicatedMethod method, @Nullable Object[] arguments, @Nullable WatchedCall watched) {
+        Call call = new Call(method, watched);
         CompletableFuture<@Nullable Object> started = start(call, arguments);
         return call.detaching != null
                 ? CompletableFuture.completedFuture(call.detaching.continueIn(started, Object.class))
@@ -151,7 +153,7 @@ public final class CommandCaller implements TaskProposer {
 
     @Override
     public CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments) {
-        return start(command, arguments);
+        return start(command, arguments, null);
     }
 
     @Override
@@ -179,6 +181,7 @@ public final class CommandCaller implements TaskProposer {
         private final ReplicatedMethod method;
         private final Duration timeout;
         private final ObservedCall observed;
+        private final @Nullable WatchedCall watched;
         private final @Nullable SessionPosition position = SessionPosition.current();
         private final @Nullable CallProgress remote = CallProgress.current();
         private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
@@ -187,7 +190,8 @@ public final class CommandCaller implements TaskProposer {
         /** Also for a command without a context: it may call one that has it, inline. */
         private final ByteString seed = ByteString.copyFrom(seed());
 
-        Call(ReplicatedMethod method) {
+        Call(ReplicatedMethod method, @Nullable WatchedCall watched) {
+            this.watched = watched;
             this.method = method;
             this.observed = ObservedCall.ofCommand(method.command(), observers);
             Duration own = method.timeout();
@@ -206,6 +210,9 @@ public final class CommandCaller implements TaskProposer {
             CommandWriter.Entry entry = writer.write(method, declared, seed, node);
             observed.prepared();
             thrownHere.await(seed);
+            if (watched != null) {
+                watched.begin(seed);
+            }
             return entry.propose(node, timeout);
         }
 
@@ -287,6 +294,9 @@ public final class CommandCaller implements TaskProposer {
         private void ended(Outcome outcome, @Nullable Throwable failure) {
             thrownHere.take(seed);
             observed.end(outcome, failure);
+            if (watched != null) {
+                watched.end(seed);
+            }
             Duration duration = Duration.ofNanos(observed.nanos());
             for (CommandListener listener : listeners) {
                 listener.commandEnded(method.command(), outcome, duration);

@@ -9,6 +9,7 @@ import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.lost.CopySource;
 import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.lost.Receiver;
+import io.raftify.replication.lost.WatchedCall;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.StateGate;
@@ -100,8 +101,9 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
             return inline(call, invocation);
         }
         if (call.command() != null) {
-            copyWatch.sent(call.command(), invocation.getArguments());
-            return receiver.receive(caller.get().call(call.command(), invocation.getArguments()));
+            WatchedCall watched =
+                    copyWatch.sent(call.command(), invocation.getArguments(), CallProgress.current() != null);
+            return receiver.receive(caller.get().call(call.command(), invocation.getArguments(), watched));
         }
         return receiver.receive(
                 reader.get().call(query(call, invocation), invocation, () -> read(call, invocation, receiver)));
@@ -151,8 +153,9 @@ public final class ReplicatedMethodInterceptor implements MethodInterceptor {
                 return CompletableFuture.completedFuture(call.form().settle(inline(call, invocation)));
             }
             if (call.command() != null) {
-                copyWatch.sent(call.command(), invocation.getArguments());
-                return receiver.receiveLater(caller.get().start(call.command(), invocation.getArguments()));
+                WatchedCall watched =
+                        copyWatch.sent(call.command(), invocation.getArguments(), CallProgress.current() != null);
+                return receiver.receiveLater(caller.get().start(call.command(), invocation.getArguments(), watched));
             }
             return receiver.receiveLater(
                     reader.get().start(query(call, invocation), invocation, () -> read(call, invocation, receiver)));

@@ -17,7 +17,7 @@ final class Attempts {
     static <T> Optional<T> get(Supplier<@Nullable T> step) {
         try {
             return Optional.ofNullable(step.get());
-        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError failure) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError | OutOfMemoryError failure) {
             log.debug("A copy could not be checked for lost changes.", failure);
             return Optional.empty();
         }

@@ -4,6 +4,7 @@ import io.raftify.replication.isolation.Parts;
 import io.raftify.replication.isolation.PartsReader;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,51 +27,69 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
 
     /** The owner of the value at an index. */
     @Nullable Field ownerOf(int index) {
-        return parts.kind() == Parts.Kind.FIELDS && parts.ofState()
-                ? parts.fields().get(index)
-                : owner;
+        return isEntity() ? parts.fields().get(index) : owner;
     }
 
-    /** Returns a baseline that includes the change. */
-    Baseline with(Change change) {
-        if (change.field() == Change.CONTENT) {
-            return new Baseline(object, owner, change.now());
+    boolean isEntity() {
+        return parts.kind() == Parts.Kind.FIELDS && parts.ofState();
+    }
+
+    /** The changed field, or the owner of the changed container. */
+    @Nullable Field fieldOf(Change change) {
+        return change.field() == Change.CONTENT ? owner : parts.fields().get(change.field());
+    }
+
+    /** Returns a baseline that takes one field, or {@link Change#CONTENT}, from other parts of the same object. */
+    Baseline with(int field, Parts source) {
+        if (field == Change.CONTENT) {
+            return new Baseline(object, owner, source);
         }
         List<@Nullable Object> values = new ArrayList<>(parts.values());
-        values.set(change.field(), change.now().values().get(change.field()));
+        values.set(field, source.values().get(field));
         return new Baseline(object, owner, new Parts(parts.kind(), parts.ofState(), parts.fields(), values));
     }
 
     /** The changes that would have changed the state if the object were not a copy. */
     List<Change> changes(PartsReader reader) {
+        return changesBy((before, after) -> Values.areSame(before, after, reader), reader);
+    }
+
+    /** Like {@link #changes}, but a part that was replaced by an equal object counts as changed. */
+    List<Change> shallowChanges(PartsReader reader) {
+        return changesBy(Values::areIdentical, reader);
+    }
+
+    private List<Change> changesBy(BiPredicate<@Nullable Object, @Nullable Object> same, PartsReader reader) {
         Parts now = reader.read(object);
         if (now == null || hasSameValues(now)) {
             return List.of();
         }
         return switch (parts.kind()) {
-            case FIELDS -> parts.ofState() ? changedFields(now, reader) : List.of();
-            case ELEMENTS, ENTRIES -> changedElements(now, reader);
-            case POSITIONS -> owner == null ? changedElements(now, reader) : changedPositions(now, reader);
-            case CLONE -> parts.ofState() ? changedPositions(now, reader) : List.of();
+            case FIELDS -> parts.ofState() ? changedFields(now, same) : List.of();
+            case ELEMENTS, ENTRIES -> changedElements(now, same, reader);
+            case POSITIONS -> owner == null ? changedElements(now, same, reader) : changedPositions(now, same);
+            case CLONE -> parts.ofState() ? changedPositions(now, same) : List.of();
         };
     }
 
-    private boolean hasSameValues(Parts now) {
+    boolean hasSameValues(Parts now) {
+        if (parts.kind() == Parts.Kind.CLONE) {
+            return Arrays.deepEquals(parts.values().toArray(), now.values().toArray());
+        }
         boolean same = parts.values().size() == now.values().size();
         for (int i = 0; same && i < now.values().size(); i++) {
-            same = Values.key(parts.values().get(i))
-                    .equals(Values.key(now.values().get(i)));
+            same = Values.areIdentical(parts.values().get(i), now.values().get(i));
         }
         return same;
     }
 
-    private List<Change> changedFields(Parts now, PartsReader reader) {
+    private List<Change> changedFields(Parts now, BiPredicate<@Nullable Object, @Nullable Object> same) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < parts.fields().size(); i++) {
             Field field = parts.fields().get(i);
             Object before = parts.values().get(i);
             Object after = now.values().get(i);
-            if (!Values.areSame(before, after, reader) && !isLazyInitialization(field, before, after)) {
+            if (!same.test(before, after) && !isLazyInitialization(field, before, after)) {
                 String name = object.getClass().getSimpleName() + "." + field.getName();
                 changes.add(new Change(name, i, Collections.singletonList(after), List.of(), now));
             }
@@ -85,21 +105,22 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
         return before == null && Values.isEmptyContainer(after);
     }
 
-    private List<Change> changedPositions(Parts now, PartsReader reader) {
+    private List<Change> changedPositions(Parts now, BiPredicate<@Nullable Object, @Nullable Object> same) {
         List<@Nullable Object> added = new ArrayList<>();
         for (int i = 0; i < now.values().size(); i++) {
-            if (!Values.areSame(parts.values().get(i), now.values().get(i), reader)) {
+            if (!same.test(parts.values().get(i), now.values().get(i))) {
                 added.add(now.values().get(i));
             }
         }
         return added.isEmpty() ? List.of() : changedContent(added, List.of(), now);
     }
 
-    private List<Change> changedElements(Parts now, PartsReader reader) {
+    private List<Change> changedElements(
+            Parts now, BiPredicate<@Nullable Object, @Nullable Object> same, PartsReader reader) {
         List<List<@Nullable Object>> added = elementsOnlyIn(now, parts);
         List<List<@Nullable Object>> removed = elementsOnlyIn(parts, now);
-        if (Values.areSame(removed, added, reader)) {
-            return isQueueOfEntity() ? changedPositions(now, reader) : List.of();
+        if ((removed.isEmpty() && added.isEmpty()) || same.test(removed, added)) {
+            return isQueueOfEntity() ? changedPositions(now, same) : List.of();
         }
         if (owner == null) {
             // A caller may filter a result. It may also extend a container that the query must have built for it.

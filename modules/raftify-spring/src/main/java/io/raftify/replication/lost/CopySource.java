@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A method that returns copies, and the places that call it. Thread-safe. */
+/** A method that returns or receives copies, and the places that call it. Thread-safe. */
 public final class CopySource {
 
     private static final int MAX_PLACES = 500;
@@ -35,21 +35,26 @@ public final class CopySource {
 
     /** Identifies the caller. It must be called on the caller's thread, inside the proxy. */
     public Receiver receiver() {
+        Origin origin = currentOrigin();
+        return origin == null ? Receiver.UNWATCHED : new Receiver(copy -> Attempts.run(() -> copies.add(copy, origin)));
+    }
+
+    /** Returns null if the calling place is not watched. */
+    @Nullable Origin currentOrigin() {
         long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (now != second) {
             second = now;
             unwatchedCalls.set(0);
         }
         if (unwatchedCalls.get() >= MAX_UNWATCHED_CALLS_PER_SECOND) {
-            return Receiver.UNWATCHED;
+            return null;
         }
         Place place = Attempts.get(this::currentPlace).orElse(null);
         if (place == null || !place.isWatched()) {
             unwatchedCalls.incrementAndGet();
-            return Receiver.UNWATCHED;
+            return null;
         }
-        Origin origin = new Origin(bean, place, Thread.currentThread(), asynchronous);
-        return new Receiver(copy -> Attempts.run(() -> copies.add(copy, origin)));
+        return new Origin(bean, place, Thread.currentThread(), asynchronous);
     }
 
     private @Nullable Place currentPlace() {

@@ -2,9 +2,12 @@ package io.raftify.replication.lost;
 
 import io.raftify.replication.isolation.Parts;
 import io.raftify.replication.isolation.PartsReader;
+import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +29,7 @@ final class ObjectGraph {
     private final Map<Identity, Baseline> baselines = new HashMap<>();
     private final Deque<Baseline> pending = new ArrayDeque<>();
     private long bytes;
+    private boolean hidesObjects;
 
     /** @param excluded the objects at which the walk stops */
     ObjectGraph(PartsReader reader, long maxBytes, Set<Identity> excluded) {
@@ -36,9 +40,13 @@ final class ObjectGraph {
 
     static ObjectGraph of(@Nullable Object root, PartsReader reader, long maxBytes) {
         ObjectGraph graph = new ObjectGraph(reader, maxBytes, Set.of());
-        graph.visit(root, null);
-        graph.visitPending();
+        graph.add(root);
         return graph;
+    }
+
+    void add(@Nullable Object root) {
+        visit(root, null);
+        visitPending();
     }
 
     void addPartsOf(Baseline parent) {
@@ -64,13 +72,35 @@ final class ObjectGraph {
             return;
         }
         Identity identity = new Identity(value);
-        Parts parts = baselines.containsKey(identity) || excluded.contains(identity) ? null : reader.read(value);
+        if (baselines.containsKey(identity) || excluded.contains(identity)) {
+            return;
+        }
+        if (bytes + VALUE_BYTES * elementCount(value) > maxBytes) {
+            // Reading a container copies all its elements.
+            bytes = maxBytes + 1;
+            return;
+        }
+        Parts parts = reader.read(value);
         if (parts != null) {
             Baseline baseline = new Baseline(value, owner, parts);
             baselines.put(identity, baseline);
             pending.add(baseline);
             bytes += OBJECT_BYTES;
+        } else {
+            Converter converter = Converter.of(value.getClass());
+            hidesObjects |= converter != null && !converter.storedForm().isImmutable();
         }
+    }
+
+    /** Counts only in the containers of the JDK and their cloneable subclasses. Any other container may load its elements. */
+    private static long elementCount(Object value) {
+        if (!(value instanceof Cloneable) && !ClassModel.isJdk(value.getClass())) {
+            return 0;
+        }
+        if (value instanceof Map<?, ?> map) {
+            return 2L * map.size();
+        }
+        return value instanceof Collection<?> elements ? elements.size() : 0;
     }
 
     private static long contentBytes(@Nullable Object value) {
@@ -87,6 +117,15 @@ final class ObjectGraph {
     /** False if the walk has stopped at the size limit. */
     boolean isComplete() {
         return bytes <= maxBytes;
+    }
+
+    /** Whether the walk has met a converted value that can hold mutable objects. */
+    boolean hidesObjects() {
+        return hidesObjects;
+    }
+
+    boolean contains(Object object) {
+        return baselines.containsKey(new Identity(object));
     }
 
     long bytes() {

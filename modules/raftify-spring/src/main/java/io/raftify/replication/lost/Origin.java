@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * The call that returned a copy.
+ * The call that returned a copy, or that passed an object to a command.
  *
  * @param bean the name of the called bean
  * @param asynchronous whether the copy arrives in a future or a publisher, and so on any thread

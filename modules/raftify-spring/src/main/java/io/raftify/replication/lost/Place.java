@@ -1,6 +1,8 @@
 package io.raftify.replication.lost;
 
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A call in the application's code that receives copies, and what was reported about it. Thread-safe. */
+/** A call in the application's code that receives or passes copies, and what was reported about it. Thread-safe. */
 final class Place {
 
     static final int MAX_COPIES = 1000;
@@ -24,10 +26,10 @@ final class Place {
     private final boolean ignored;
     private final AtomicLong copies = new AtomicLong();
     private final AtomicBoolean reportedSize = new AtomicBoolean();
-    private final Set<String> reported = new HashSet<>();
-    private final Set<String> lostInTest = new TreeSet<>();
+    private final Map<Loss, Set<String>> reported = new EnumMap<>(Loss.class);
+    private final Map<Loss, Set<String>> lostInTest = new EnumMap<>(Loss.class);
 
-    /** @param method the method that returns the copies, as in {@code Rooms.find} */
+    /** @param method the method that is called, as in {@code Rooms.find} */
     Place(String method, Callers callers, boolean ignored) {
         this.method = method;
         this.callers = callers;
@@ -55,28 +57,36 @@ final class Place {
         }
     }
 
+    void reportStateTooLarge() {
+        if (!reportedSize.getAndSet(true)) {
+            log.info(
+                    "A lost change can go unreported, because the state or the result is too large to see what {} does with the arguments from {}. To check that place, run it with less data.",
+                    method,
+                    callers.describe());
+        }
+    }
+
     /** Warns unless earlier warnings have named all these fields. */
-    synchronized void report(Set<String> changed) {
-        lostInTest.addAll(changed);
-        if (reported.addAll(changed)) {
-            log.warn("{}", message(changed));
+    synchronized void report(Loss loss, Set<String> changed) {
+        lostInTest.computeIfAbsent(loss, key -> new TreeSet<>()).addAll(changed);
+        if (reported.computeIfAbsent(loss, key -> new HashSet<>()).addAll(changed)) {
+            log.warn("{}", message(loss, changed));
         }
     }
 
     /** Describes what was lost since the previous test, and renews the limit for the next one. */
     synchronized Optional<String> endTest() {
-        Optional<String> lost = lostInTest.isEmpty() ? Optional.empty() : Optional.of(message(lostInTest));
+        Optional<String> lost = lostInTest.entrySet().stream()
+                .map(entry -> message(entry.getKey(), entry.getValue()))
+                .reduce((first, second) -> first + System.lineSeparator() + second);
         lostInTest.clear();
         copies.set(0);
         return lost;
     }
 
-    private String message(Set<String> changed) {
+    private String message(Loss loss, Set<String> changed) {
         return String.join(", ", changed) + (changed.size() == 1 ? " was" : " were")
-                + " changed on a copy, and the change is lost. " + method + " returned that copy to "
-                + callers.describe()
-                + ". Make the change in a command, or pass the copy to one."
-                + " That command must look the object up in the state or store the copy, because its arguments are copies too."
+                + " changed on a copy, and the change is lost. " + loss.explain(method, callers.describe())
                 + " If the change is deliberate, add the method that makes it ("
                 + String.join(" or ", callers.names()) + ") to '" + WatchSettings.IGNORE + "'.";
     }

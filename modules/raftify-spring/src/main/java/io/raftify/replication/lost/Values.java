@@ -46,9 +46,14 @@ final class Values {
                 || (value instanceof Map<?, ?> map && map.isEmpty());
     }
 
+    /** Compares without looking into an object. */
+    static boolean areIdentical(@Nullable Object before, @Nullable Object after) {
+        return key(before).equals(key(after));
+    }
+
     /** The order of a collection does not count. */
     static boolean areSame(@Nullable Object before, @Nullable Object after, PartsReader reader) {
-        if (key(before).equals(key(after))) {
+        if (areIdentical(before, after)) {
             return true;
         }
         if (before == null || after == null || isScalar(before)) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -62,10 +63,33 @@ final class WatchedCopies {
             place.reportTooLarge();
             graph = ObjectGraph.of(firstElements(copy), reader.get(), WatchedCopy.MAX_BYTES);
         }
-        WatchedCopy watched = new WatchedCopy(origin, graph, reader.get(), nanoTime.getAsLong());
-        if (graph.isComplete() && shrinkTo(MAX_BYTES - weightOf(watched), Origin::includesCurrentThread)) {
-            copies.add(watched);
+        if (graph.isComplete()) {
+            addIfItFits(
+                    new WatchedCopy(origin, Loss.RETURNED_COPY, Set.of(), graph, reader.get(), nanoTime.getAsLong()));
         }
+    }
+
+    /** Watches those objects in the arguments of which a command has stored a copy. */
+    void addStored(List<@Nullable Object> arguments, Set<Identity> stored, Set<String> exempt, Origin origin) {
+        ObjectGraph graph = ObjectGraph.of(arguments, reader.get(), WatchedCopy.MAX_BYTES);
+        if (graph.isComplete()) {
+            graph.baselines().keySet().retainAll(stored);
+            addIfItFits(
+                    new WatchedCopy(origin, Loss.STORED_ARGUMENT, exempt, graph, reader.get(), nanoTime.getAsLong()));
+        }
+    }
+
+    private void addIfItFits(WatchedCopy copy) {
+        if (shrinkTo(MAX_BYTES - weightOf(copy), Origin::includesCurrentThread)) {
+            copies.add(copy);
+        }
+    }
+
+    Stream<Identity> watchedAmong(Set<Identity> objects) {
+        return copies.stream()
+                .filter(copy -> copy.sharesObjectWith(objects))
+                .flatMap(copy -> copy.objects().stream())
+                .filter(objects::contains);
     }
 
     private static List<?> firstElements(Object copy) {
@@ -99,17 +123,17 @@ final class WatchedCopies {
         return excess <= 0;
     }
 
-    /** Accepts the changes that the arguments of a command carry. */
-    void sent(String bean, List<@Nullable Object> arguments) {
+    /** Accepts the changes that the arguments of a command carry. Returns those of which they carry only the values. */
+    List<AssumedSave> sent(String bean, List<@Nullable Object> arguments) {
         if (copies.isEmpty()) {
-            return;
+            return List.of();
         }
         ObjectGraph graph = Attempts.get(() -> ObjectGraph.of(arguments.toArray(), reader.get(), MAX_BYTES))
                 .orElse(null);
         if (graph == null || !graph.isComplete()) {
             // The unread part of the arguments can hold any copy of this caller.
             copies.removeIf(copy -> copy.origin().includesCurrentThread());
-            return;
+            return List.of();
         }
         Set<Identity> sent = graph.baselines().keySet();
         for (WatchedCopy copy : copies) {
@@ -117,23 +141,25 @@ final class WatchedCopies {
                 updateOrForget(copy, () -> copy.acceptObjects(sent));
             }
         }
-        acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
+        return acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
     }
 
     /** Equal values can be a coincidence, so they count only for the latest copies that this caller has from the same bean. */
-    private void acceptValues(String bean, SentArguments arguments) {
+    private List<AssumedSave> acceptValues(String bean, SentArguments arguments) {
+        List<AssumedSave> saves = new ArrayList<>();
         List<WatchedCopy> candidates = candidatesFor(bean);
         for (int i = 0; i < candidates.size(); i++) {
             WatchedCopy copy = candidates.get(i);
             List<WatchedCopy> thisAndNewer = candidates.subList(0, i + 1);
             updateOrForget(copy, () -> {
-                if (copy.acceptChanges(
-                        change -> arguments.carry(change) && copy.origin().includesCurrentWork())) {
+                if (saves.addAll(copy.acceptChanges(
+                        change -> arguments.carry(change) && copy.origin().includesCurrentWork()))) {
                     // The caller may have loaded a batch, which it now saves one by one.
                     thisAndNewer.forEach(WatchedCopy::renewComparisons);
                 }
             });
         }
+        return saves;
     }
 
     /** The newest first. */
@@ -195,7 +221,7 @@ final class WatchedCopies {
     /** Checks again, because the caller can have saved the copy just before it finished. */
     private void report(WatchedCopy copy) {
         check(copy).ifPresent(unsaved -> {
-            copy.origin().place().report(unsaved.names());
+            copy.origin().place().report(copy.loss(), unsaved.names());
             updateOrForget(copy, () -> copy.acceptChanges(change -> true));
         });
     }

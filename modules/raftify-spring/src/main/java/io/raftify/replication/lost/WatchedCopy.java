@@ -3,6 +3,7 @@ package io.raftify.replication.lost;
 import io.raftify.replication.isolation.PartsReader;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One returned copy, with the baselines of its objects. Thread-safe without a lock, so that no call waits for a check. */
+/** One returned copy or stored argument, with the baselines of its objects. Thread-safe without a lock, so that no call waits for a check. */
 final class WatchedCopy {
 
     static final long MAX_BYTES = 2L * 1024 * 1024;
@@ -28,6 +29,14 @@ final class WatchedCopy {
     record Unsaved(Set<String> names, int fingerprint, long firstNanos, long lastNanos) {}
 
     private final Origin origin;
+    private final Loss loss;
+
+    /** The changes that are not reported, as in {@code Room.id}. */
+    private final Set<String> exempt;
+
+    /** Counts the commands that can have saved a change. */
+    private final AtomicInteger revision = new AtomicInteger();
+
     private final PartsReader reader;
     private final long returnedNanos;
     private final Map<Identity, Baseline> baselines;
@@ -35,8 +44,11 @@ final class WatchedCopy {
     private final AtomicInteger comparisons = new AtomicInteger();
     private volatile @Nullable Unsaved unsaved;
 
-    WatchedCopy(Origin origin, ObjectGraph graph, PartsReader reader, long returnedNanos) {
+    WatchedCopy(
+            Origin origin, Loss loss, Set<String> exempt, ObjectGraph graph, PartsReader reader, long returnedNanos) {
         this.origin = origin;
+        this.loss = loss;
+        this.exempt = exempt;
         this.reader = reader;
         this.returnedNanos = returnedNanos;
         this.baselines = new ConcurrentHashMap<>(graph.baselines());
@@ -45,6 +57,15 @@ final class WatchedCopy {
 
     Origin origin() {
         return origin;
+    }
+
+    Loss loss() {
+        return loss;
+    }
+
+    /** A view of the watched objects. */
+    Set<Identity> objects() {
+        return baselines.keySet();
     }
 
     long bytes() {
@@ -65,8 +86,10 @@ final class WatchedCopy {
         int fingerprint = 0;
         for (Baseline baseline : baselines.values()) {
             for (Change change : baseline.changes(reader)) {
-                names.add(change.name());
-                fingerprint += change.fingerprint();
+                if (!exempt.contains(change.name())) {
+                    names.add(change.name());
+                    fingerprint += change.fingerprint();
+                }
             }
         }
         Unsaved found = unsaved;
@@ -97,6 +120,7 @@ final class WatchedCopy {
 
     /** Accepts the changes of the objects that go to a command, and of the parts that were removed from them. */
     void acceptObjects(Set<Identity> sent) {
+        revision.incrementAndGet();
         Deque<Identity> pending = new ArrayDeque<>(baselines.keySet());
         pending.retainAll(sent);
         Set<Identity> visited = new HashSet<>();
@@ -110,29 +134,40 @@ final class WatchedCopy {
         }
     }
 
-    /** Moves the selected changes into the baselines, and returns whether there were any. */
-    boolean acceptChanges(Predicate<Change> selected) {
-        boolean any = false;
+    /** Moves the selected changes into the baselines, and returns them. */
+    List<AssumedSave> acceptChanges(Predicate<Change> selected) {
+        int current = revision.incrementAndGet();
+        List<AssumedSave> saves = new ArrayList<>();
         for (Baseline baseline : baselines.values()) {
-            any |= accept(baseline, selected);
+            accept(baseline, selected).forEach(change -> saves.add(new AssumedSave(this, baseline, change, current)));
         }
-        return any;
+        return saves;
     }
 
-    private boolean accept(Baseline baseline, Predicate<Change> selected) {
+    /** Takes a change out of the baselines again, unless a later command can have saved it. */
+    void revoke(AssumedSave save) {
+        if (revision.get() == save.revision()) {
+            baselines.computeIfPresent(
+                    new Identity(save.before().object()),
+                    (identity, baseline) ->
+                            baseline.with(save.change().field(), save.before().parts()));
+        }
+    }
+
+    private List<Change> accept(Baseline baseline, Predicate<Change> selected) {
         List<Change> changes =
                 baseline.changes(reader).stream().filter(selected).toList();
         if (changes.isEmpty()) {
-            return false;
+            return changes;
         }
         Baseline accepted = baseline;
         for (Change change : changes) {
-            accepted = accepted.with(change);
+            accepted = accepted.with(change.field(), change.now());
         }
         baselines.put(new Identity(accepted.object()), accepted);
         unsaved = null;
         watchNewParts(accepted);
-        return true;
+        return changes;
     }
 
     private void watchNewParts(Baseline parent) {

@@ -24,7 +24,7 @@ public record BeanState(
     }
 
     /** The same without the stored maps and the timer table, which need no copy for a rollback. */
-    BeanState inHeap() {
+    public BeanState inHeap() {
         return new BeanState(
                 name,
                 type,

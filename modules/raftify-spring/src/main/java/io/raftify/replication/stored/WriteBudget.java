@@ -104,6 +104,10 @@ public final class WriteBudget implements AutoCloseable {
         return rejection;
     }
 
+    public boolean hasWrites() {
+        return bytes > 0;
+    }
+
     long bytes() {
         return bytes;
     }
