@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.replication.agreement.Action;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Digest;
+import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Summary;
@@ -423,6 +424,37 @@ class AvailabilityScriptTests {
     }
 
     // Copies and loads
+
+    @Test
+    void memberReturnsToTheStateThatItHasSetAsideWhenItsLastSourceIsLost() {
+        Agreement source = new Agreement("n0", X.id(), Member.ELECTION_TIMEOUT);
+        Agreement rules = new Agreement("n1", Y.id(), Member.ELECTION_TIMEOUT);
+        State.Hash digest = State.INITIAL.digest(0, 0);
+        source.step(new Event.Loaded(Summary.INITIAL, digest, digest, false));
+        rules.step(new Event.Loaded(Summary.INITIAL, digest, digest, false));
+        rules.step(new Event.Voters(List.of("n0", "n1", "n2")));
+        rules.step(new Event.Heard(source.report()));
+        rules.step(applied(1, new Entry.Command(X.id())));
+        rules.step(applied(2, new Entry.Mark(false)));
+        rules.step(new Event.Captured(2, digest.withOtherDetails()));
+        rules.step(applied(3, new Entry.Command(X.id())));
+        rules.step(applied(4, new Entry.Seal(2, digest, X.id())));
+        rules.step(new Event.PassedOver(new Entry(5, 1, new Entry.Command(X.id()), null)));
+        assertThat(rules.mayResume()).isFalse();
+
+        rules.step(new Event.Silent("n0"));
+        rules.step(new Event.CopyFailed());
+        assertThat(rules.mayResume()).isTrue();
+        rules.step(new Event.Resumed());
+
+        assertThat(rules.lastCommand()).isEqualTo(3);
+        assertThat(rules.mayExpose(1)).isTrue();
+        assertThat(rules.mayExpose(3)).as("the command after the mark").isFalse();
+    }
+
+    private static Event applied(long index, Entry.Content content) {
+        return new Event.Applied(new Entry(index, 1, content, null), 0, 0, false, false);
+    }
 
     @Test
     void memberCopiesFromAFollowerUntilThatFails() {
