@@ -12,6 +12,8 @@ import io.raftify.autoconfigure.Booking.Snapshots;
 import io.raftify.autoconfigure.Kiosks.Declined;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.OutcomeUnknownException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -47,6 +49,27 @@ class LostOutcomeTests {
             for (String id : ALL) {
                 assertThat(declineAsLeader(cluster, id, "first")).as(id).isEqualTo(LOST);
                 assertThat(decline(cluster, id, "second")).as(id).isEqualTo("38");
+            }
+        }
+    }
+
+    /** A restored cluster continues the indexes of its backup, so the lost calls are still the same ones. */
+    @Test
+    void restoredBackupKeepsTheErrorForLostOutcomesOnly(@TempDir Path restored) throws Exception {
+        try (BookingCluster cluster = cluster();
+                OutputStream backup = Files.newOutputStream(restored.resolve("backup.zip"))) {
+            String absent = declineWithoutOneMemberAndCrash(cluster, true);
+            cluster.startAll(ALL, NEW_REVISION, NEW_FEE);
+            assertThat(declineAsLeader(cluster, absent, "first")).isEqualTo(LOST);
+            cluster.node(absent).backUp(backup);
+        }
+
+        String location = "raftify.backup.location=" + restored.toUri();
+        try (BookingCluster cluster =
+                new BookingCluster(1, restored, NEW_REVISION, NEW_FEE, location, "raftify.backup.restore=backup.zip")) {
+            assertThat(decline(cluster, "n1", "first")).isEqualTo(LOST);
+            for (int order = 0; order < 30; order++) {
+                assertThat(decline(cluster, "n1", "new-" + order)).isEqualTo("38");
             }
         }
     }
