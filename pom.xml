@@ -71,7 +71,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- tests start many short JVMs, which spend more on the optimising compiler than they get back -->
-    <short-run.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</short-run.options>
+    <!-- That setting shrinks the code cache to 48 MB, which the tests of one module can fill. -->
+    <short-run.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -XX:MetaspaceSize=256m</short-run.options>
     <argLine>${short-run.options}</argLine>
     <!-- clusters by the dozen, rigs, fuzzing, long retries: in the suites, with the profile "full", or by name -->
     <excluded.tests>slow,extended</excluded.tests>

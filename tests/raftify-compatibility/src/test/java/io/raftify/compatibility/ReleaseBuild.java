@@ -1,26 +1,30 @@
 package io.raftify.compatibility;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 import org.springframework.util.FileSystemUtils;
 
-/** A built checkout of a release. */
+/** A built checkout of a release. All clones on a machine share it, so each release is built once for each JDK. */
 final class ReleaseBuild {
 
     private static final String PROPERTY = "raftify.release.build";
+    private static final String CACHE_PROPERTY = "raftify.release.cache";
     private static final String CLASS_PATH_FILE = "target/cp.txt";
     private static final String WITH_KOTLIN_TESTS = "-Dextended.modules.skip=false";
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
-    private static final Set<String> APPLICATION_MODULES =
-            Set.of("sample-app", "raftify-rocksdb", "raftify-coordination", "raftify-cli");
 
     /** These test the releases before them, or inject faults for minutes. */
     private static final Set<String> IGNORED_MODULES = Set.of("raftify-compatibility", "raftify-chaos", "raftify-bom");
@@ -38,27 +42,29 @@ final class ReleaseBuild {
         this.cache = cache;
     }
 
-    /** Builds the modules that the ledger application and the recorder need. */
-    static ReleaseBuild of(Release release) throws IOException, InterruptedException {
-        return of(release, "application", APPLICATION_MODULES::contains);
+    /** Builds the release from git history, unless the cache has it. {@value #PROPERTY} can name a build of the latest release. */
+    static synchronized ReleaseBuild of(Release release) throws IOException, InterruptedException {
+        Path cache = Files.createDirectories(cacheOf(release));
+        try (FileChannel lock = FileChannel.open(cache.resolve("lock"), CREATE, WRITE)) {
+            await("another test run has finished the build in " + cache)
+                    .atMost(Duration.ofMinutes(25))
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> lock.tryLock() != null);
+            ReleaseBuild build = findOrBuild(release, cache);
+            build.extractSample();
+            return build;
+        }
     }
 
-    /** Builds the {@link #testedModules}, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
-    static ReleaseBuild withTests(Release release) throws IOException, InterruptedException {
-        return of(
-                release,
-                "tests",
-                module -> !IGNORED_MODULES.contains(module),
-                WITH_KOTLIN_TESTS,
-                "dependency:build-classpath",
-                "-Dmdep.outputFile=" + CLASS_PATH_FILE);
+    private static Path cacheOf(Release release) {
+        Path standard = Path.of(System.getProperty("user.home"), ".cache", "raftify-releases");
+        return Path.of(System.getProperty(CACHE_PROPERTY, standard.toString()))
+                .resolve("jdk-" + Runtime.version().feature())
+                .resolve(release.revision())
+                .toAbsolutePath();
     }
 
-    /** Builds from git history, and caches that in {@code target}. {@value #PROPERTY} can name a build of the latest release. */
-    private static ReleaseBuild of(Release release, String purpose, Predicate<String> wanted, String... goals)
-            throws IOException, InterruptedException {
-        Path cache = Files.createDirectories(
-                Path.of("target", "releases", release.revision()).toAbsolutePath());
+    private static ReleaseBuild findOrBuild(Release release, Path cache) throws IOException, InterruptedException {
         Path log = cache.resolve("build.log");
         Path sources = cache.resolve("checkout");
         if (!Files.exists(cache.resolve("extracted"))) {
@@ -70,10 +76,9 @@ final class ReleaseBuild {
             return new ReleaseBuild(release, Path.of(provided).toRealPath(), cache);
         }
         ReleaseBuild build = new ReleaseBuild(release, sources.toRealPath(), cache);
-        Path built = sources.resolve("built-" + purpose);
-        // The build of the tests includes that of the application.
-        if (!Files.exists(built) && !Files.exists(sources.resolve("built-tests"))) {
-            build.build(build.modules().stream().filter(wanted).toList(), List.of(goals), log);
+        Path built = sources.resolve("built-tests");
+        if (!Files.exists(built)) {
+            build.build(log);
             Files.createFile(built);
         }
         return build;
@@ -94,7 +99,8 @@ final class ReleaseBuild {
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
     }
 
-    private void build(List<String> modules, List<String> goals, Path log) throws IOException, InterruptedException {
+    /** Builds the {@link #testedModules}, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
+    private void build(Path log) throws IOException, InterruptedException {
         List<String> maven =
                 new ArrayList<>(OS.WINDOWS.isCurrentOs() ? List.of("cmd", "/c", "mvnw.cmd") : List.of("sh", "./mvnw"));
         maven.addAll(List.of(
@@ -102,10 +108,12 @@ final class ReleaseBuild {
                 "-DskipTests",
                 "-Dspotless.check.skip",
                 "-pl",
-                ":" + String.join(",:", modules),
+                ":" + String.join(",:", testedModules()),
                 "-am",
-                "package"));
-        maven.addAll(goals);
+                WITH_KOTLIN_TESTS,
+                "package",
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=" + CLASS_PATH_FILE));
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
             throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
         }
@@ -188,8 +196,7 @@ final class ReleaseBuild {
         return Jvm.entries(Files.readString(file).strip());
     }
 
-    /** The ledger application with the release's starter and the library versions that it shipped with. */
-    List<Path> applicationClassPath() throws IOException {
+    private void extractSample() throws IOException {
         Path sample = cache.resolve("sample-app");
         Path jar = checkout.resolve("sample-app/target/sample-app.jar");
         Path extracted =
@@ -199,9 +206,13 @@ final class ReleaseBuild {
             Archives.extract(jar, sample);
             Files.createFile(extracted);
         }
+    }
+
+    /** The ledger application with the release's starter and the library versions that it shipped with. */
+    List<Path> applicationClassPath() throws IOException {
         List<Path> classPath =
                 new ArrayList<>(List.of(Path.of("target", "test-classes").toAbsolutePath()));
-        try (Stream<Path> libraries = Files.list(sample.resolve("BOOT-INF/lib"))) {
+        try (Stream<Path> libraries = Files.list(cache.resolve("sample-app/BOOT-INF/lib"))) {
             libraries.sorted().forEach(classPath::add);
         }
         if (release.hasTables()) {

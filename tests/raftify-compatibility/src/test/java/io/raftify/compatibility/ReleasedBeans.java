@@ -28,7 +28,7 @@ final class ReleasedBeans {
     private final List<Start> starts = new ArrayList<>();
 
     ReleasedBeans(Release release) throws IOException, InterruptedException {
-        build = ReleaseBuild.withTests(release);
+        build = ReleaseBuild.of(release);
         work = Path.of("target", "released-checks", release.revision()).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         classes = Files.createDirectories(work.resolve("beans"));

@@ -88,8 +88,7 @@ class ReleasedChecksTests {
             throws Exception {
         List<Start> starts = new ArrayList<>(refused);
         starts.addAll(sample);
-        List<Start> results =
-                beans.tryOn(ReleaseBuild.withTests(release).productClassPath(), release.revision(), starts);
+        List<Start> results = beans.tryOn(ReleaseBuild.of(release).productClassPath(), release.revision(), starts);
 
         assertThat(results.subList(refused.size(), results.size()))
                 .as("The sample on %s", release.revision())

@@ -54,7 +54,7 @@ class ReleasedEntriesTests {
     static void compileAgainstPreview5() throws Exception {
         FileSystemUtils.deleteRecursively(WORK);
         Path classes = Files.createDirectories(WORK.resolve("hotel"));
-        ReleaseBuild build = ReleaseBuild.withTests(Release.PREVIEW_5);
+        ReleaseBuild build = ReleaseBuild.of(Release.PREVIEW_5);
         application.add(classes);
         build.testDependencies("raftify-spring").stream()
                 .filter(jar -> jar.getFileName().toString().matches(VALIDATION))

@@ -37,7 +37,7 @@ final class ReleasedSuite {
 
     ReleasedSuite(Release release) throws IOException, InterruptedException {
         this.release = release;
-        build = ReleaseBuild.withTests(release);
+        build = ReleaseBuild.of(release);
         modules = build.testedModules();
         classPath = new UpgradedClassPath(build, modules);
     }
