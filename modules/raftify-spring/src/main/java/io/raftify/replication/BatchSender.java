@@ -21,6 +21,9 @@ final class BatchSender<T> {
     private static final int MAX_RETRIES = 10;
     private static final long BACKOFF_MILLIS = 100;
 
+    private static final String NEW_JOB_ADVICE =
+            " Only the latest job can be resumed. Before you send under any other name, remove the items that are already imported from the source, or they are imported twice.";
+
     private final String job;
     private final Iterator<? extends T> source;
     private final Function<Batch<T>, BulkProgress> command;
@@ -68,7 +71,7 @@ final class BatchSender<T> {
                 if (former
                         || checksums.equals(formerChecksums)
                         || !String.valueOf(rejected.getMessage()).contains(BulkImport.OTHER_SOURCE)) {
-                    throw rejected;
+                    throw withAdvice(rejected);
                 }
                 former = true;
                 continue;
@@ -85,6 +88,14 @@ final class BatchSender<T> {
             maxItems = Math.min(BulkStep.MAX_ENTRIES, maxItems + maxItems / 4 + 1);
         }
         return progress;
+    }
+
+    /** The advice is added here, because the command's own message is a stored outcome. */
+    private static IllegalStateException withAdvice(IllegalStateException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.startsWith(BulkImport.REJECTED_BATCH)
+                ? new IllegalStateException(message + NEW_JOB_ADVICE, failure)
+                : failure;
     }
 
     private Batch<T> nextBatch() {
@@ -122,7 +133,7 @@ final class BatchSender<T> {
             if (!source.hasNext()) {
                 throw new IllegalStateException("The job '" + job + "' cannot be resumed: it has imported " + imported
                         + " items, but the source has only " + offset
-                        + ". Send the same items as before, or use a new name for other items.");
+                        + ". Send the same items as before, or use a new name for other items." + NEW_JOB_ADVICE);
             }
             read();
             drop(1);

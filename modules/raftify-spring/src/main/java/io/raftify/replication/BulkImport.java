@@ -59,6 +59,9 @@ public final class BulkImport {
         }
     }
 
+    /** Begins each rejection. Stored outcomes contain those messages, so they must not change. */
+    static final String REJECTED_BATCH = "A batch of the job '";
+
     static final String OTHER_SOURCE = "its source does not begin with the ";
 
     private final BulkJob job = new BulkJob();
@@ -70,6 +73,8 @@ public final class BulkImport {
      * Sends the items to the command in batches that fit a log entry, and returns when all are imported. It retries after an unknown
      * outcome, an election or an overload, up to ten times in a row. After any exception or a crash, call it again, on any member,
      * with the same name and the same items in the same order: it skips those that were imported.
+     *
+     * <p>Only the latest job can be resumed. Under any other name, all items are imported, even those that an earlier job has imported.
      *
      * @param command a command that returns the result of {@link #accept}
      * @throws IllegalStateException if another job is running, if this one was stopped meanwhile, or if the items differ from those of
@@ -107,7 +112,7 @@ public final class BulkImport {
 
     private void requireContinuation(Batch<?> batch, long end) {
         BulkProgress now = progress();
-        String rejected = "A batch of the job '" + batch.job() + "' was rejected: ";
+        String rejected = REJECTED_BATCH + batch.job() + "' was rejected: ";
         if (!batch.job().equals(now.job()) || (!job.isRunning() && now.state() != State.DONE)) {
             throw new IllegalStateException(rejected + "the latest job is '" + now.job() + "', and is " + now.state()
                     + ". Call BulkImport.send to start or resume the job.");

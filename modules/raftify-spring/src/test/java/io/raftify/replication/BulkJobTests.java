@@ -236,7 +236,10 @@ class BulkJobTests {
                     .isInstanceOf(IndexOutOfBoundsException.class);
             ThrowingCallable sendReversed = () -> BulkImport.send("load", reversed.iterator(), texts::load);
 
-            assertThatIllegalStateException().isThrownBy(sendReversed).withMessageContaining("does not begin with");
+            assertThatIllegalStateException()
+                    .isThrownBy(sendReversed)
+                    .withMessageContaining("does not begin with")
+                    .withMessageContaining("imported twice");
             assertThat(BulkImport.send("load", items.iterator(), texts::load).state())
                     .isEqualTo(State.DONE);
             assertThat(texts.lengths()).hasSize(200);
@@ -253,15 +256,18 @@ class BulkJobTests {
 
             assertThatIllegalStateException()
                     .isThrownBy(() -> BulkImport.send("load", items(19, 1), texts::load))
-                    .withMessageContaining("has only 19");
+                    .withMessageContaining("has only 19")
+                    .withMessageContaining("imported twice");
             assertThatIllegalStateException()
                     .isThrownBy(() -> BulkImport.send("load", items(21, 1), texts::load))
-                    .withMessageContaining("use a new name");
+                    .withMessageContaining("use a new name")
+                    .withMessageContaining("imported twice");
             texts.load(new Batch<>("next", 0, List.of(), false));
             List<Item> one = List.of(new Item(0, 1));
             assertThatIllegalStateException()
                     .isThrownBy(() -> texts.load(new Batch<>("next", 5, one, false)))
-                    .withMessageContaining("does not fit");
+                    .withMessageContaining("does not fit")
+                    .withMessageEndingWith("or use a new name for other items.");
             assertThatIllegalStateException()
                     .isThrownBy(() -> texts.load(new Batch<>("load", 0, one, false)))
                     .withMessageContaining("the latest job is 'next'");
