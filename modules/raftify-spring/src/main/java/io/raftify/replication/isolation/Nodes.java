@@ -94,6 +94,16 @@ final class Nodes {
         };
     }
 
+    /** Whether {@link #of} would iterate over a container that may compute or load its elements. */
+    boolean iteratesCustomContainer(Object value) {
+        Class<?> type = value.getClass();
+        if (!isContainer(type) || ClassModel.isJdk(type) || value instanceof Cloneable || RangeMap.isView(value)) {
+            return false;
+        }
+        Kind kind = kinds.computeIfAbsent(type, this::kindOf);
+        return kind == Kind.COLLECTION || (kind == Kind.OBJECT && layoutOf(type).closedSuperclass != null);
+    }
+
     private Kind kindOf(Class<?> type) {
         if (type.isArray()) {
             return Kind.ARRAY;

@@ -69,7 +69,7 @@ public final class PartsReader {
             return null;
         }
         try {
-            if (value instanceof Record) {
+            if (value instanceof Record || nodes.iteratesCustomContainer(value)) {
                 return readFields(value);
             }
             Node node = nodes.of(value, Declared.UNKNOWN);

@@ -123,8 +123,9 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
             return isQueueOfEntity() ? changedPositions(now, same) : List.of();
         }
         if (owner == null) {
-            // A caller may filter a result. It may also extend a container that the query must have built for it.
-            removed.clear();
+            // A caller may filter a collection. It may also change a container that the query must have built for it.
+            removed.removeIf(
+                    element -> parts.kind() != Parts.Kind.ENTRIES || !reader.stateCanHold(object, element.get(1)));
             added.removeIf(element -> !reader.stateCanHold(object, element.get(element.size() - 1)));
         }
         if (added.isEmpty() && removed.isEmpty()) {

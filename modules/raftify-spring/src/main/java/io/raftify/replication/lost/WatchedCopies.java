@@ -199,7 +199,7 @@ final class WatchedCopies {
                 }
             }
         }
-        copies.removeIf(copy -> copy.isOlderThan(MAX_AGE, now) && !copy.wasChangedAtLastCheck());
+        copies.removeIf(copy -> copy.isOlderThan(MAX_AGE, now) && check(copy).isEmpty());
         shrinkTo(MAX_BYTES / 2, origin -> true);
     }
 

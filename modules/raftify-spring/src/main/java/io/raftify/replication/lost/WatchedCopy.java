@@ -1,6 +1,7 @@
 package io.raftify.replication.lost;
 
 import io.raftify.replication.isolation.PartsReader;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +40,10 @@ final class WatchedCopy {
 
     private final PartsReader reader;
     private final long returnedNanos;
-    private final Map<Identity, Baseline> baselines;
+
+    /** The reference is soft, because the estimated size omits converted values, transient fields and whatever the caller adds. */
+    private final SoftReference<Map<Identity, Baseline>> baselines;
+
     private final AtomicLong bytes;
     private final AtomicInteger comparisons = new AtomicInteger();
     private volatile @Nullable Unsaved unsaved;
@@ -51,8 +55,14 @@ final class WatchedCopy {
         this.exempt = exempt;
         this.reader = reader;
         this.returnedNanos = returnedNanos;
-        this.baselines = new ConcurrentHashMap<>(graph.baselines());
+        this.baselines = new SoftReference<>(new ConcurrentHashMap<>(graph.baselines()));
         this.bytes = new AtomicLong(graph.bytes());
+    }
+
+    /** Empty once the JVM has needed the memory. */
+    private Map<Identity, Baseline> baselines() {
+        Map<Identity, Baseline> held = baselines.get();
+        return held != null ? held : new ConcurrentHashMap<>();
     }
 
     Origin origin() {
@@ -65,7 +75,7 @@ final class WatchedCopy {
 
     /** A view of the watched objects. */
     Set<Identity> objects() {
-        return baselines.keySet();
+        return baselines().keySet();
     }
 
     long bytes() {
@@ -84,7 +94,7 @@ final class WatchedCopy {
     @Nullable Unsaved check(long now) {
         Set<String> names = new TreeSet<>();
         int fingerprint = 0;
-        for (Baseline baseline : baselines.values()) {
+        for (Baseline baseline : baselines().values()) {
             for (Change change : baseline.changes(reader)) {
                 if (!exempt.contains(change.name())) {
                     names.add(change.name());
@@ -113,20 +123,20 @@ final class WatchedCopy {
 
     boolean sharesObjectWith(Set<Identity> objects) {
         // Collections.disjoint iterates over its second set.
-        return objects.size() < baselines.size()
-                ? !Collections.disjoint(baselines.keySet(), objects)
-                : !Collections.disjoint(objects, baselines.keySet());
+        return objects.size() < baselines().size()
+                ? !Collections.disjoint(baselines().keySet(), objects)
+                : !Collections.disjoint(objects, baselines().keySet());
     }
 
     /** Accepts the changes of the objects that go to a command, and of the parts that were removed from them. */
     void acceptObjects(Set<Identity> sent) {
         revision.incrementAndGet();
-        Deque<Identity> pending = new ArrayDeque<>(baselines.keySet());
+        Deque<Identity> pending = new ArrayDeque<>(baselines().keySet());
         pending.retainAll(sent);
         Set<Identity> visited = new HashSet<>();
         while (!pending.isEmpty()) {
             Identity identity = pending.remove();
-            Baseline baseline = baselines.get(identity);
+            Baseline baseline = baselines().get(identity);
             if (baseline != null && visited.add(identity)) {
                 baseline.parts().values().forEach(part -> pending.add(new Identity(part)));
                 accept(baseline, change -> true);
@@ -138,7 +148,7 @@ final class WatchedCopy {
     List<AssumedSave> acceptChanges(Predicate<Change> selected) {
         int current = revision.incrementAndGet();
         List<AssumedSave> saves = new ArrayList<>();
-        for (Baseline baseline : baselines.values()) {
+        for (Baseline baseline : baselines().values()) {
             accept(baseline, selected).forEach(change -> saves.add(new AssumedSave(this, baseline, change, current)));
         }
         return saves;
@@ -147,10 +157,11 @@ final class WatchedCopy {
     /** Takes a change out of the baselines again, unless a later command can have saved it. */
     void revoke(AssumedSave save) {
         if (revision.get() == save.revision()) {
-            baselines.computeIfPresent(
-                    new Identity(save.before().object()),
-                    (identity, baseline) ->
-                            baseline.with(save.change().field(), save.before().parts()));
+            baselines()
+                    .computeIfPresent(
+                            new Identity(save.before().object()),
+                            (identity, baseline) -> baseline.with(
+                                    save.change().field(), save.before().parts()));
         }
     }
 
@@ -164,21 +175,22 @@ final class WatchedCopy {
         for (Change change : changes) {
             accepted = accepted.with(change.field(), change.now());
         }
-        baselines.put(new Identity(accepted.object()), accepted);
+        baselines().put(new Identity(accepted.object()), accepted);
         unsaved = null;
         watchNewParts(accepted);
         return changes;
     }
 
     private void watchNewParts(Baseline parent) {
-        ObjectGraph added = new ObjectGraph(reader, MAX_BYTES - bytes.get(), baselines.keySet());
+        ObjectGraph added =
+                new ObjectGraph(reader, MAX_BYTES - bytes.get(), baselines().keySet());
         added.addPartsOf(parent);
         if (added.isComplete()) {
-            baselines.putAll(added.baselines());
+            baselines().putAll(added.baselines());
             bytes.addAndGet(added.bytes());
         } else {
             origin.place().reportTooLarge();
-            baselines.clear();
+            baselines().clear();
         }
     }
 }
