@@ -20,23 +20,26 @@ final class BundleSecurity implements TransportSecurity {
 
     private static final Logger log = LoggerFactory.getLogger(BundleSecurity.class);
 
+    private final String nodeId;
     private final SslBundle first;
     private @Nullable Managers managers;
     private volatile @Nullable String warning;
 
     private record Managers(KeyManager[] keys, TrustManager[] trust) {
 
-        static Managers of(SslBundle bundle) {
-            return new Managers(BundleKeys.of(bundle), bundle.getManagers().getTrustManagers());
+        static Managers of(SslBundle bundle, String nodeId) {
+            return new Managers(
+                    BundleKeys.ofMember(bundle, nodeId), bundle.getManagers().getTrustManagers());
         }
     }
 
     /** @throws NoSuchSslBundleException if no bundle has that name */
-    BundleSecurity(String name, SslBundles bundles) {
+    BundleSecurity(String name, SslBundles bundles, String nodeId) {
+        this.nodeId = nodeId;
         this.first = bundles.getBundle(name);
         bundles.addBundleUpdateHandler(name, renewed -> {
             try {
-                use(Managers.of(renewed));
+                use(Managers.of(renewed, nodeId));
                 warning = null;
                 log.info("New connections between members use the renewed SSL bundle '{}'", name);
             } catch (RuntimeException e) {
@@ -60,7 +63,7 @@ final class BundleSecurity implements TransportSecurity {
     /** Made when the member starts and not before, since it says what is wrong with them. */
     private synchronized Managers managers() {
         if (managers == null) {
-            managers = Managers.of(first);
+            managers = Managers.of(first, nodeId);
         }
         return managers;
     }

@@ -109,7 +109,7 @@ class MemberConfiguration {
         TransportSecurity security = settings.security();
         if (security != null) {
             certificates.watch(
-                    CertificateUse.PEER, () -> Certificates.of(security.keyManagers(), security.trustManagers()));
+                    CertificateUse.PEER, () -> Certificates.ofMember(security.keyManagers(), security.trustManagers()));
         }
         certificates.reportTo(node);
         if (security instanceof BundleSecurity bundle) {

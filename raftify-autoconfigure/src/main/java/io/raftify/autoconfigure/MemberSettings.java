@@ -80,7 +80,7 @@ final class MemberSettings {
                 .storageType(storageType(properties))
                 .lmdbMapSize(properties.storage().lmdb().mapSize().toBytes())
                 .minFreeSpace(properties.storage().minFreeSpace().toBytes())
-                .security(security())
+                .security(security(nodeId))
                 .allowInsecure(properties.transport().allowInsecure())
                 .bindAddress(properties.transport().bindAddress())
                 .maxFrameSize(bytes(
@@ -164,7 +164,7 @@ final class MemberSettings {
         return (int) size.toBytes();
     }
 
-    private @Nullable TransportSecurity security() {
+    private @Nullable TransportSecurity security(String nodeId) {
         String name = properties.transport().ssl().bundle();
         if (name == null || name.isBlank()) {
             return null;
@@ -178,7 +178,7 @@ final class MemberSettings {
                         "Remove 'protocol' from the bundle, and name the versions of TLS under"
                                 + " 'options.enabled-protocols' instead.");
             }
-            return new BundleSecurity(name, bundles);
+            return new BundleSecurity(name, bundles, nodeId);
         } catch (NoSuchSslBundleException unknown) {
             throw new ConfigurationException(
                     "The property 'raftify.transport.ssl.bundle' names the SSL bundle '" + name

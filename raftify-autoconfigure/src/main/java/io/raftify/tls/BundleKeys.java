@@ -1,30 +1,54 @@
 package io.raftify.tls;
 
+import io.raftify.internal.CertificateNames;
 import io.raftify.internal.SelectedKeys;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Applies the {@code key.alias} of an SSL bundle to both sides of a connection. Spring Boot applies it only to a server. */
 public final class BundleKeys {
 
+    private static final Logger log = LoggerFactory.getLogger(BundleKeys.class);
+
     private BundleKeys() {}
 
     /** Returns the key managers of a bundle. If the bundle has an alias, they present only that key. */
     public static KeyManager[] of(SslBundle bundle) {
-        KeyManager[] managers = bundle.getManagers().getKeyManagers();
         Certificate named = certificateOfAlias(bundle);
-        if (named == null) {
-            return managers;
-        }
         // The certificate identifies the key, because key stores and key managers change the spelling of aliases.
-        return Arrays.stream(managers)
-                .map(manager -> manager instanceof X509KeyManager keys ? SelectedKeys.of(keys, named::equals) : manager)
+        return named == null ? bundle.getManagers().getKeyManagers() : select(bundle, named::equals);
+    }
+
+    /** Like {@link #of}, but ignores an alias whose key lacks the node id. A web server may share the bundle, and need that alias. */
+    public static KeyManager[] ofMember(SslBundle bundle, String nodeId) {
+        Predicate<X509Certificate> hasNodeId =
+                certificate -> CertificateNames.of(certificate).contains(nodeId);
+        if (certificateOfAlias(bundle) instanceof X509Certificate named) {
+            if (hasNodeId.test(named)) {
+                return select(bundle, named::equals);
+            }
+            log.warn(
+                    "Member {} ignores the key.alias '{}' of its SSL bundle, because that certificate lacks its node id."
+                            + " It looks for its key in the whole store. Correct the alias, unless something else needs it.",
+                    nodeId,
+                    bundle.getKey().getAlias());
+        }
+        return select(bundle, hasNodeId);
+    }
+
+    private static KeyManager[] select(SslBundle bundle, Predicate<X509Certificate> wanted) {
+        return Arrays.stream(bundle.getManagers().getKeyManagers())
+                .map(manager -> manager instanceof X509KeyManager keys ? SelectedKeys.of(keys, wanted) : manager)
                 .toArray(KeyManager[]::new);
     }
 

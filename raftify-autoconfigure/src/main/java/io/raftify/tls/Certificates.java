@@ -38,8 +38,14 @@ public final class Certificates {
                 trustsJdk ? new TrustManager[0] : bundle.getManagers().getTrustManagers());
     }
 
+    /** Each member reports the authority of its own certificate. A member that trusts its own authority therefore omits the others. */
+    public static Certificates ofMember(KeyManager[] keys, TrustManager[] trust) {
+        Certificates all = of(keys, trust);
+        return all.trusted.stream().anyMatch(all.own::contains) ? new Certificates(all.own, List.of()) : all;
+    }
+
     /** Takes the chain of each key, and each trusted authority. */
-    public static Certificates of(KeyManager[] keys, TrustManager[] trust) {
+    private static Certificates of(KeyManager[] keys, TrustManager[] trust) {
         List<X509Certificate> all = only(X509TrustManager.class, trust)
                 .flatMap(manager -> Arrays.stream(manager.getAcceptedIssuers()))
                 .toList();

@@ -170,6 +170,43 @@ class CertificateExpiryTests {
     }
 
     @Test
+    void agingAuthorityIsLeftToTheMembersThatUseIt() throws Exception {
+        TestAuthority retiring = new TestAuthority(directory, "retiring", "-3645d", 3650);
+        KeyStore both = authority.trust();
+        both.setCertificateEntry("retiring", retiring.trust().getCertificate("ca"));
+        try (ConfigurableApplicationContext member =
+                start(pkcs12(fresh, both), PEER, "raftify.service.enabled=true", "spring.grpc.server.ssl.bundle=tls")) {
+            assertThat(daysLeft(member, "peer")).isBetween(363.9, 364.0);
+            assertThat(warning(member))
+                    .as("a client in another language may need the authority")
+                    .contains("'CN=retiring' for connections to the gRPC service")
+                    .doesNotContain("between members");
+        }
+        try (ConfigurableApplicationContext member =
+                start(pkcs12(retiring.keyValidFrom("CN=n1", "-1d", 365), both), PEER)) {
+            assertThat(warning(member)).contains("The authority 'CN=retiring'");
+        }
+    }
+
+    @Test
+    void memberUsesTheKeyOfTheAliasOnlyIfItHasTheNodeId(CapturedOutput output) throws Exception {
+        KeyStore.PasswordProtection password = new KeyStore.PasswordProtection(TestAuthority.PASSWORD.toCharArray());
+        KeyStore keys = authority.keyValidFrom("CN=shop.example.com", "-1d", 365);
+        keys.setEntry("old", old.getEntry("member", password), password);
+        String alias = "spring.ssl.bundle.jks.tls.key.alias=";
+        try (ConfigurableApplicationContext member = start(pkcs12(keys, authority.trust()), PEER, alias + "member")) {
+            assertThat(member.getBean(Counter.class).add()).isOne();
+            assertThat(daysLeft(member, "peer")).isBetween(9.9, 10.0);
+            assertThat(output).contains("Member n1 ignores the key.alias 'member'");
+        }
+
+        keys.setEntry("fresh", fresh.getEntry("member", password), password);
+        try (ConfigurableApplicationContext member = start(pkcs12(keys, authority.trust()), PEER, alias + "fresh")) {
+            assertThat(daysLeft(member, "peer")).isBetween(363.9, 364.0);
+        }
+    }
+
+    @Test
     void shortLivedCertificateDoesNotCountWhileItIsYoung() throws Exception {
         List<String> bundle = pkcs12(authority.keyValidFrom("CN=n1", "-1H", 1), authority.trust());
         try (ConfigurableApplicationContext member = start(bundle, PEER)) {
