@@ -96,7 +96,16 @@ class InaccessibleFilesTests {
                 filesMatching(data, "|member.*|log|log/(raft.lmdb|CURRENT|synced)|snapshots.*|tables(/.*lmdb)?")) {
             deny(file, () -> assertExplained(softly, file, failureOfStart(data, store)));
         }
+        Path diverged = Files.createDirectories(data.resolve("diverged"));
+        Path note = Files.writeString(diverged.resolve("not-serving.txt"), "its state differs");
+        for (Path file : List.of(diverged, note)) {
+            deny(file, () -> assertExplained(softly, file, failureOfStart(data, store)));
+        }
+        Files.delete(note);
         softly.assertAll();
+
+        // A member can start without this file.
+        Files.setPosixFilePermissions(Files.write(diverged.resolve("disabled-commands"), new byte[0]), Set.of());
 
         assertThat(data.resolve("repair")).doesNotExist();
         try (WebMember member = WebMember.start(data, List.of(Orders.class), store)) {

@@ -73,11 +73,6 @@ public final class FileAccess {
         return Objects.requireNonNullElse(deniedToReader(source), otherwise);
     }
 
-    /** Whether a file exists, and it or something in it cannot be read. */
-    public static boolean isUnreadable(Path path) {
-        return findBelow(path, false, false, MAX_DEPTH) != null;
-    }
-
     private static @Nullable Path find(Path root, boolean writes) {
         if (isDenied(root, writes)) {
             return root;

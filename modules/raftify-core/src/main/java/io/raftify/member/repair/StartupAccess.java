@@ -3,6 +3,7 @@ package io.raftify.member.repair;
 import io.raftify.internal.DataLayout;
 import io.raftify.internal.FileAccess;
 import io.raftify.node.NodeStartException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
@@ -31,7 +32,9 @@ final class StartupAccess {
             return;
         }
         NodeStartException refusal = new NodeStartException(NodeStartException.Reason.DIRECTORY_UNWRITABLE, denied);
-        if (FileAccess.isUnreadable(dataDir.resolve(DataLayout.DIVERGED))) {
+        Path note = dataDir.resolve(DataLayout.DIVERGED).resolve(DataLayout.DIVERGENCE_NOTE);
+        boolean mayExist = !Files.notExists(note);
+        if (mayExist && !Files.isReadable(note)) {
             throw refusal; // The member might serve a state that it knows to be wrong.
         }
         try {

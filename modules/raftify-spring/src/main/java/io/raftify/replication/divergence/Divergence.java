@@ -1,6 +1,7 @@
 package io.raftify.replication.divergence;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.internal.FileAccess;
 import io.raftify.node.StateAgreement;
 import io.raftify.replication.wire.Checkpoint;
 import io.raftify.replication.wire.DigestReport;
@@ -85,7 +86,8 @@ public final class Divergence {
                 refuse(Files.readString(note));
             }
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("The note " + note + " cannot be read", unreadable);
+            throw new UncheckedIOException(
+                    FileAccess.explain(note, "The note " + note + " cannot be read"), unreadable);
         }
     }
 
