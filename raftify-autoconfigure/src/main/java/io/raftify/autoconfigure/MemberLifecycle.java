@@ -142,11 +142,13 @@ final class MemberLifecycle
     private void awaitReady() {
         long begin = System.nanoTime();
         long told = begin;
+        // An interrupt from before the wait is no shutdown, and must not cancel the start.
+        boolean interruptedBefore = Thread.currentThread().isInterrupted();
         NodeStatus status = node.status();
         Readiness readiness = Readiness.of(status);
         while (!readiness.ready() && status.failure() == null && status.parked() == null) {
             long now = System.nanoTime();
-            if (now - begin >= START_WAIT.toNanos()) {
+            if (now - begin >= START_WAIT.toNanos() || interruptedBefore) {
                 log.warn(
                         "The application goes on starting without its member {} being ready after {} s: {}. Its"
                                 + " readiness stays down until it is",

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** The waits of a member's start end when its application shuts down. */
 @NullMarked
@@ -84,6 +86,35 @@ class ShutdownDuringStartTests {
         new Thread(context.join()::close).start();
 
         assertThatThrownBy(() -> start.get(30, TimeUnit.SECONDS)).hasStackTraceContaining("shutting down");
+    }
+
+    @Test
+    void anEarlierInterruptOnlySkipsTheWaitForReadiness() {
+        assertStartsWhileInterrupted(arguments(absentPeer(), "--raftify.storage.type=memory"));
+    }
+
+    @Test
+    void anEarlierInterruptOnlySkipsTheWaitOfAClient() {
+        assertStartsWhileInterrupted(arguments("--raftify.client.members=127.0.0.1:" + FreePorts.one()));
+    }
+
+    @Test
+    void anEarlierInterruptDoesNotStopAnOnlyMember() {
+        assertStartsWhileInterrupted(arguments("--raftify.storage.type=memory"));
+    }
+
+    private static void assertStartsWhileInterrupted(List<String> arguments) {
+        SmartInitializingSingleton interrupting = () -> Thread.currentThread().interrupt();
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+                .registerShutdownHook(false)
+                .initializers((GenericApplicationContext starting) ->
+                        starting.registerBean(SmartInitializingSingleton.class, () -> interrupting))
+                .run(arguments.toArray(String[]::new))) {
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(context.isRunning()).isTrue();
+        } finally {
+            Thread.interrupted();
+        }
     }
 
     /** Sends SIGTERM once the application has logged a text, and returns all of its output. */

@@ -66,7 +66,10 @@ public final class RemoteEvents {
         waiters.checkRemotely(started::demand);
         notices.onSubscription(() -> started.thread.execute(started::refresh));
         var unused = started.thread.scheduleWithFixedDelay(started::refresh, 0, 1, TimeUnit.SECONDS);
-        StartupWait.optional(() -> started.settled.getCount() == 0, Duration.ofSeconds(STARTUP_WAIT_SECONDS));
+        // An interrupt from before the wait is no shutdown, and must not cancel the start.
+        if (!Thread.currentThread().isInterrupted()) {
+            StartupWait.optional(() -> started.settled.getCount() == 0, Duration.ofSeconds(STARTUP_WAIT_SECONDS));
+        }
     }
 
     public void close() {
