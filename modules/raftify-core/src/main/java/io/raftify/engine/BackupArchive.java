@@ -44,14 +44,21 @@ public final class BackupArchive {
 
     private final Path file;
     private final String name;
+    private final Runnable beforeBlock;
 
     public BackupArchive(Path file) {
         this(file, file.toString());
     }
 
     public BackupArchive(Path file, String name) {
+        this(file, name, () -> {});
+    }
+
+    /** {@code beforeBlock} runs for each block of the archive, and can end the work by throwing. */
+    BackupArchive(Path file, String name, Runnable beforeBlock) {
         this.file = file;
         this.name = name;
+        this.beforeBlock = beforeBlock;
     }
 
     /** Checks the archive's layout and checksums, and returns the last log index that it covers. */
@@ -174,6 +181,7 @@ public final class BackupArchive {
         try (CheckedInputStream in = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
             byte[] buffer = new byte[64 << 10];
             for (int length; (length = in.read(buffer)) >= 0; ) {
+                beforeBlock.run();
                 out.write(buffer, 0, length);
                 progress.advance(length);
             }

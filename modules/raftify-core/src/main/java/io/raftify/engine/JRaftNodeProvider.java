@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import io.raftify.internal.StartupWait;
 import io.raftify.member.MemberParts;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.node.NodeStartException;
@@ -26,7 +27,7 @@ public final class JRaftNodeProvider implements RaftNodeProvider {
 
             @Override
             public void unpack(Path archive, String name, Path dataDir) throws IOException {
-                new BackupArchive(archive, name).restore(dataDir);
+                new BackupArchive(archive, name, StartupWait::checkShutdown).restore(dataDir);
             }
         });
     }

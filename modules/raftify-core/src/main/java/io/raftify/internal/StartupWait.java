@@ -85,6 +85,17 @@ public final class StartupWait {
         }
     }
 
+    /**
+     * Lets long work of the start end between two of its steps.
+     *
+     * @throws CancellationException at a shutdown
+     */
+    public static void checkShutdown() {
+        if (Thread.currentThread().isInterrupted() || isJvmExiting()) {
+            throw cancelled();
+        }
+    }
+
     /** The JVM refuses to change its shutdown hooks once it runs them. This thread is no hook, so nothing is removed. */
     private static boolean isJvmExiting() {
         try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.internal.DataLayout;
 import io.raftify.member.FreePorts;
 import io.raftify.member.peers.PeerRefusal;
 import io.raftify.node.InvalidSettingException;
@@ -14,10 +15,14 @@ import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +121,31 @@ class StartupRestoreTests {
 
             assertThat(restore.effectiveSettings().join()).isTrue();
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void aShutdownAfterTheDownloadEndsTheRestoreAndLeavesNothing() {
+        StartupRestore restore = restore(settings(1, 1).build(), PATIENT);
+        try {
+            assertThatThrownBy(() -> restore.prepare("a.zip", StartupRestoreTests::downloadAndInterrupt))
+                    .isInstanceOf(CancellationException.class);
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+        } finally {
+            Thread.interrupted();
+        }
+        assertThat(directory.resolve("n1")).isEmptyDirectory();
+    }
+
+    /** The archive lacks a snapshot, which a restore notices only after it has read all entries. */
+    private static void downloadAndInterrupt(OutputStream out) {
+        try (ZipOutputStream zip = new ZipOutputStream(out)) {
+            zip.putNextEntry(new ZipEntry(DataLayout.RESTORED_NOTE));
+            zip.write(new byte[100]);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        Thread.currentThread().interrupt();
     }
 
     private static MemberTransport.InboundHandler refusing(String reason) {
