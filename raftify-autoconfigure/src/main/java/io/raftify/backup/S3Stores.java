@@ -86,7 +86,7 @@ final class S3Stores {
                     throw invalid(
                             "s3.endpoint", "It must be a URL without credentials, such as https://s3.example.com.");
                 }
-                builder.endpointOverride(URI.create(endpoint));
+                setEndpoint(builder, endpoint);
             }
             if (!properties.region().isEmpty()) {
                 builder.region(Region.of(properties.region()));
@@ -95,6 +95,19 @@ final class S3Stores {
                 return builder.build();
             } catch (SdkException failed) {
                 throw invalid("s3.region", "The S3 client cannot be created: " + failed.getMessage());
+            }
+        }
+
+        private static void setEndpoint(S3ClientBuilder builder, String endpoint) {
+            try {
+                builder.endpointOverride(URI.create(endpoint));
+            } catch (RuntimeException rejected) {
+                RuntimeException explained = invalid(
+                        "s3.endpoint",
+                        "The AWS SDK cannot read the host and port of " + endpoint
+                                + ". It accepts no underscore in a host name. Use a network alias of letters, digits and hyphens, or an IP address.");
+                explained.addSuppressed(rejected);
+                throw explained;
             }
         }
     }

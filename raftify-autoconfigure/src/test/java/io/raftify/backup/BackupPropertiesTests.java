@@ -66,6 +66,21 @@ class BackupPropertiesTests {
     }
 
     @Test
+    void explainsAHostNameThatTheSdkRejects() {
+        member().withPropertyValues(
+                        "raftify.storage.type=memory",
+                        "raftify.backup.location=s3://bucket",
+                        "raftify.backup.s3.region=us-east-1",
+                        "raftify.backup.s3.endpoint=http://shop_s3_1.localhost:" + FreePorts.one())
+                .withSystemProperties("aws.accessKeyId=test", "aws.secretAccessKey=test")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(InvalidSettingException.class)
+                        .hasMessageContainingAll("shop_s3_1", "underscore", "alias"));
+    }
+
+    @Test
     void namesTheMissingSdk() {
         member().withClassLoader(new FilteredClassLoader("software.amazon"))
                 .withPropertyValues("raftify.backup.location=s3://bucket")

@@ -91,7 +91,7 @@ final class Member {
                 // The application may have renamed the field by which a member is recognized.
                 return new Member(this, endpointId, STANDARD_JSON).get(view);
             }
-            throw notAMember(answer.toString());
+            throw hasRenamedNodeId(answer) ? fieldsRenamed() : notAMember(answer.toString());
         }
         return answer;
     }
@@ -283,6 +283,19 @@ final class Member {
         } catch (JacksonException noJson) {
             throw notAMember(body);
         }
+    }
+
+    private static boolean hasRenamedNodeId(JsonNode status) {
+        return status.propertyNames().stream().anyMatch(name -> name.matches("(?i)node[_.-]?id"));
+    }
+
+    private Failure fieldsRenamed() {
+        return new Failure(
+                Failure.NO_ANSWER,
+                "The answer of " + endpoint
+                        + " cannot be read, because the application's Jackson settings rename its fields,"
+                        + " and the member ignores ?" + STANDARD_JSON
+                        + ".\nUpgrade raftify on that member, or name an upgraded member with --at.");
     }
 
     private static Failure notAMember(String body) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the operator is told. */
 @NullMarked
@@ -86,6 +88,27 @@ class OperatorCommandsTests {
             Run add = member.run("add", "n2", "127.0.0.1:" + FreePorts.one(), "--timeout=1");
             assertThat(add.exitCode()).isEqualTo(Failure.NOT_YET);
             assertThat(earlier).isNotDone();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node_id, Upgrade raftify", "NodeId, Upgrade raftify", "node-id, Upgrade raftify", "name, Check --at"})
+    void earlierReleaseThatRenamesFieldsIsToldFromAnotherServer(String field, String advice) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(("{\"" + field + "\":\"n1\"}").getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        server.start();
+        try {
+            Run status = DataDirectories.run(
+                    "status", "--at=http://localhost:" + server.getAddress().getPort());
+
+            assertThat(status.exitCode()).isEqualTo(Failure.NO_ANSWER);
+            assertThat(status.err()).contains(advice);
+        } finally {
+            server.stop(0);
         }
     }
 
