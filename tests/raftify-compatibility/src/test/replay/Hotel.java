@@ -45,6 +45,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
 
 /** An application of preview 5, whose command stores what it observes of each rule that has changed since. */
 @EnableAutoConfiguration
@@ -81,6 +85,23 @@ public class Hotel {
             Stay booked = desk.book(key, stay);
             booked.notes.add("transient result: " + booked.discount);
             Files.write(Path.of(key), booked.notes);
+        }
+    }
+
+    /** Lets a test call the members of a cluster. */
+    @RestController
+    static class Reception {
+        @Autowired
+        private Desk desk;
+
+        @PostMapping("/hotel/{key}")
+        List<String> book(@PathVariable String key) {
+            return desk.book(key, new Stay()).notes;
+        }
+
+        @GetMapping("/hotel")
+        List<String> notes() {
+            return desk.notes();
         }
     }
 

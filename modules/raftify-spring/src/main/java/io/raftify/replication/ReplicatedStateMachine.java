@@ -537,6 +537,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
 
         @Override
+        public boolean runsPreview5OrLater(String peer) {
+            return versions.runsPreview5OrLater(peer);
+        }
+
+        @Override
         public long build() {
             return guarded.build();
         }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An entry is applied as the release that wrote it applied it. Each release runs {@value #SOURCE} and is killed. This version then
@@ -84,6 +85,34 @@ class ReleasedEntriesTests {
     @Test
     void entriesOfPreview6KeepTheirEffect() throws Exception {
         assertReplayed(Release.PREVIEW_6, ON_PREVIEW_6);
+    }
+
+    @Test
+    void upgradedLeaderComputesWhatItsFollowersOfPreview5Compute() throws Exception {
+        List<Path> released = withApplication(ReleaseBuild.of(Release.PREVIEW_5).applicationClassPath());
+        Path work = Files.createDirectories(WORK.resolve("mixed"));
+        List<MemberProcess> members = LocalCluster.MEMBERS.stream()
+                .map(id -> new MemberProcess(id, work))
+                .toList();
+        String sources = "--spring.main.sources=com.example.replay.Hotel,com.example.replay.Hotel$Reception";
+        try {
+            members.forEach(member -> member.start(released, members, sources));
+            members.forEach(MemberProcess::awaitReady);
+            MemberProcess upgraded = members.get(0);
+            JsonNode onPreview5 = upgraded.call("POST", "/hotel/before");
+
+            upgraded.stop(true);
+            upgraded.start(withApplication(RollingUpgradeTests.current()), members, sources);
+            upgraded.awaitReady();
+            upgraded.lead();
+
+            assertThat(upgraded.call("POST", "/hotel/during")).isEqualTo(onPreview5);
+            for (MemberProcess member : members) {
+                assertThat(member.call("GET", "/hotel")).isEqualTo(onPreview5);
+            }
+        } finally {
+            members.forEach(member -> member.stop(false));
+        }
     }
 
     private void assertReplayed(Release release, List<String> answer) throws Exception {

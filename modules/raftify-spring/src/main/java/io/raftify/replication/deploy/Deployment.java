@@ -502,7 +502,11 @@ public final class Deployment implements Referee, AutoCloseable {
         Shell shell = shell();
         Peers.Company company = shell.company();
         if (company.earlierRelease()) {
-            return new byte[0];
+            // Without the flag, this note is empty.
+            return LeaderNote.newBuilder()
+                    .setBesidePreview5(shell.peers.isBesidePreview5())
+                    .build()
+                    .toByteArray();
         }
         // Without standbys, another build may throw other exceptions and publish other events.
         LeaderNote.Builder note = LeaderNote.newBuilder()

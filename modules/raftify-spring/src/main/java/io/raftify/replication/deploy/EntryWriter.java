@@ -15,12 +15,12 @@ public final class EntryWriter implements Referee {
 
     private boolean preview5;
 
-    /** Only a leader of preview 5 sets this field. An entry without a note does not show its release. */
+    /** Whether the leader ran preview 5, or had a follower that did. An entry without a note does not show its release. */
     static boolean isPreview5(LeaderNote note) {
-        return note.getEarlierBuild() != 0;
+        return note.getEarlierBuild() != 0 || note.getBesidePreview5();
     }
 
-    /** Whether preview 5 has written the entry that is being applied. */
+    /** Whether the current entry is applied as preview 5 applies it. */
     public boolean isPreview5() {
         return preview5;
     }

@@ -44,6 +44,9 @@ public interface LocalState {
     /** The fields whose digests some peer of another build cannot compare. */
     Set<String> uncompared();
 
+    /** False also if the peer has not been heard yet. */
+    boolean runsPreview5OrLater(String peer);
+
     /** Delivers the events that may leave the member, and returns whether others still wait. */
     boolean releaseEvents();
 

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The last reports of the other members. A member that is down counts with its last one. Thread-safe. */
 final class Peers {
@@ -26,15 +27,17 @@ final class Peers {
 
     private final Referee.Member member;
     private final boolean mayStandBy;
+    private final Predicate<String> runsPreview5OrLater;
     private final long startedAt = System.nanoTime();
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
     /** What the rules were last told of each peer. Used between entries. */
     private final Map<String, Object> told = new HashMap<>();
 
-    Peers(Referee.Member member, boolean mayStandBy) {
+    Peers(Referee.Member member, boolean mayStandBy, Predicate<String> runsPreview5OrLater) {
         this.member = member;
         this.mayStandBy = mayStandBy;
+        this.runsPreview5OrLater = runsPreview5OrLater;
     }
 
     boolean mayStandBy() {
@@ -110,15 +113,27 @@ final class Peers {
         return reports().values().stream().anyMatch(report -> report.getBuild() == 0);
     }
 
+    boolean knowsPreview5() {
+        return reports().entrySet().stream()
+                .anyMatch(peer -> peer.getValue().getBuild() == 0 && runsPreview5OrLater.test(peer.getKey()));
+    }
+
+    /** Whether this member or a running peer has heard a member of preview 5. */
+    boolean isBesidePreview5() {
+        return knowsPreview5() || anyRunningPeer(StandingReport::getKnowsPreview5);
+    }
+
+    private boolean anyRunningPeer(Predicate<StandingReport> condition) {
+        return reports().entrySet().stream()
+                .anyMatch(peer -> condition.test(peer.getValue()) && !isSilent(peer.getKey()));
+    }
+
     /** What the reports say about the cluster as a whole. */
     Company company(long build) {
-        SortedMap<String, StandingReport> byPeer = reports();
-        Collection<StandingReport> reports = byPeer.values();
+        Collection<StandingReport> reports = reports().values();
         // A member that has restarted cannot hear an older one that is down, and has to follow the same protocol as the
         // others.
-        boolean earlierRelease = knowsEarlierRelease()
-                || byPeer.entrySet().stream()
-                        .anyMatch(peer -> peer.getValue().getKnowsEarlierRelease() && !isSilent(peer.getKey()));
+        boolean earlierRelease = knowsEarlierRelease() || anyRunningPeer(StandingReport::getKnowsEarlierRelease);
         boolean alone = member.peers().isEmpty();
         return new Company(
                 alone,

@@ -108,7 +108,7 @@ public final class RunningCommand {
                 && (outcome.hasException() || !shell.hash.varies(outcome.getCommand()));
     }
 
-    /** Whether a leader of preview 5 has written the running command. */
+    /** Whether the running command is applied as preview 5 applies it. */
     public boolean isOfPreview5() {
         return shell.reader.isOfPreview5();
     }

@@ -119,7 +119,7 @@ final class Shell {
         this.handOver = handOver;
         this.rules = new Agreement(
                 member.self(), state.build(), member.electionTimeout().toMillis());
-        this.peers = new Peers(member, mayStandBy);
+        this.peers = new Peers(member, mayStandBy, state::runsPreview5OrLater);
         this.company = peers.company(state.build());
         this.reader = new LogReader(member, rules, hash);
         this.digests = new OwnDigests(state, hash, this::company, retried, mayStandBy);
@@ -175,6 +175,7 @@ final class Shell {
         return Messages.write(ask(Agreement::report))
                 .setMayStandBy(peers.mayStandBy())
                 .setKnowsEarlierRelease(peers.knowsEarlierRelease())
+                .setKnowsPreview5(peers.knowsPreview5())
                 .setStandsBy(copier.standsBy())
                 .setObstacle(copier.announcedObstacle())
                 .addAllVarying(digests.varying())

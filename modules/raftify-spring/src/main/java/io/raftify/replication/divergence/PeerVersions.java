@@ -118,6 +118,12 @@ public final class PeerVersions {
         this.standsBy = standsBy;
     }
 
+    /** Members do not announce their release, but they have announced their build since preview 5. */
+    public boolean runsPreview5OrLater(String peer) {
+        Optional<CodeVersion> theirs = versions.heard().getOrDefault(peer, Optional.empty());
+        return theirs.isPresent() && theirs.get().build() != 0;
+    }
+
     /** The fields whose digests some peer cannot compare. */
     public Set<String> uncompared() {
         Set<String> fields = new HashSet<>();
