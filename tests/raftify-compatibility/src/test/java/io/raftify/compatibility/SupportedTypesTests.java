@@ -87,7 +87,7 @@ class SupportedTypesTests {
                 .filteredOn(type ->
                         !type.matches("io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RetryKeys)"))
                 // The Spring modules see a member only through this package.
-                .filteredOn(type -> !type.equals("io.raftify.node.Referee"))
+                .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.\\w*Referee"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();

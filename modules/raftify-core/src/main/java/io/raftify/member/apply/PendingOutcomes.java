@@ -1,7 +1,7 @@
 package io.raftify.member.apply;
 
 import io.raftify.member.consensus.Outcome;
-import io.raftify.node.Referee;
+import io.raftify.node.OutcomeReferee;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -32,11 +32,11 @@ final class PendingOutcomes {
         }
     }
 
-    private final Referee referee;
+    private final OutcomeReferee referee;
     private final Deque<Proposer> unapplied = new ArrayDeque<>();
     private final Deque<Proposer> applied = new ArrayDeque<>();
 
-    PendingOutcomes(Referee referee) {
+    PendingOutcomes(OutcomeReferee referee) {
         this.referee = referee;
     }
 

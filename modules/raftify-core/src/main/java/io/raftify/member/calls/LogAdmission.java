@@ -12,7 +12,7 @@ import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.dedup.RetryWindow;
 import io.raftify.member.peers.ClusterTime;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.Referee;
+import io.raftify.node.CallReferee;
 import io.raftify.node.Role;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
@@ -27,7 +27,8 @@ final class LogAdmission implements Calls.Leader {
     private final DiskRoom room;
     private final Checkpoints checkpoints;
     private final StateMachine stateMachine;
-    private final Referee referee;
+    private final CallReferee referee;
+    private final Standby standby;
     private final ExactlyOnce state;
     private final AppliedIndex applied;
     private final Consensus consensus;
@@ -41,6 +42,7 @@ final class LogAdmission implements Calls.Leader {
         this.checkpoints = apply.applier().checkpoints();
         this.stateMachine = apply.applier().state().stateMachine();
         this.referee = apply.applier().referee();
+        this.standby = apply.applier().referee();
         this.state = apply.applier().state();
         this.applied = apply.applied();
         this.consensus = consensus;
@@ -62,7 +64,7 @@ final class LogAdmission implements Calls.Leader {
 
         String waiting = refusal(parsed);
         String disabled = NoteStamp.rejection(referee, parsed);
-        Standby.Objection objection = NoteStamp.review(referee, parsed);
+        Standby.Objection objection = NoteStamp.review(standby, parsed);
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));

@@ -5,12 +5,12 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.Referee;
+import io.raftify.node.CallReferee;
 import io.raftify.node.Standby;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Shows proposed entries to the {@link Referee}, and adds its notes to them. */
+/** Shows proposed entries to the {@link CallReferee}, and adds its notes to them. */
 final class NoteStamp {
 
     private NoteStamp() {}
@@ -27,7 +27,7 @@ final class NoteStamp {
     }
 
     /** The proposer checks this too, but may not have heard of it yet. */
-    static @Nullable String rejection(Referee referee, Entry entry) {
+    static @Nullable String rejection(CallReferee referee, Entry entry) {
         return entry.hasCommand() ? referee.rejection(entry.getCommand().asReadOnlyByteBuffer()) : null;
     }
 

@@ -4,7 +4,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
-import io.raftify.node.Referee;
+import io.raftify.node.HandOverReferee;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -17,7 +17,7 @@ public record ChangeParts(
             Consensus consensus,
             PeerParts peers,
             CallParts calls,
-            Referee referee,
+            HandOverReferee referee,
             BooleanSupplier inLongQuery,
             Predicate<String> stalled) {
         LeadershipTransfer transfer = new LeadershipTransfer(

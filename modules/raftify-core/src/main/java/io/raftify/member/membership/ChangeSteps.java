@@ -17,8 +17,8 @@ import io.raftify.member.wire.MemberReport;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterChange.Part;
 import io.raftify.node.ClusterChange.Target;
+import io.raftify.node.HandOverReferee;
 import io.raftify.node.PeerAddress;
-import io.raftify.node.Referee;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class ChangeSteps {
     private final Consensus consensus;
     private final MemberTransport transport;
     private final LeadershipTransfer transfer;
-    private final Referee referee;
+    private final HandOverReferee referee;
     private final Duration electionTimeout;
     private final Runnable appendNothing;
     private final IntSupplier formatLevel;
@@ -59,7 +59,7 @@ final class ChangeSteps {
             Consensus consensus,
             PeerParts peers,
             LeadershipTransfer transfer,
-            Referee referee,
+            HandOverReferee referee,
             Runnable appendNothing,
             IntSupplier formatLevel) {
         this.self = context.self();

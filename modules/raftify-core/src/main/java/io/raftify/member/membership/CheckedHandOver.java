@@ -3,7 +3,7 @@ package io.raftify.member.membership;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.Referee;
+import io.raftify.node.HandOverReferee;
 import io.raftify.node.Role;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Hands leadership over so that this member can be stopped next: its last results go into the log first, and it waits while its
  * successor needs this member's state to verify its own.
  */
-public record CheckedHandOver(LeadershipTransfer transfer, Consensus consensus, PeerWatch peers, Referee referee) {
+public record CheckedHandOver(
+        LeadershipTransfer transfer, Consensus consensus, PeerWatch peers, HandOverReferee referee) {
 
     private static final long POLL_MILLIS = 10;
 

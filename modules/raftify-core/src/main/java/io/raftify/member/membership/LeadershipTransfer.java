@@ -5,7 +5,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerProbe;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.Referee;
+import io.raftify.node.HandOverReferee;
 import io.raftify.node.Role;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private final PeerWatch peers;
     private final PeerProbe probe;
     private final Duration patience;
-    private final Referee referee;
+    private final HandOverReferee referee;
     private final Predicate<String> stalled;
     private final ExecutorService unasked;
     private final ReentrantLock oneAtATime = new ReentrantLock();
@@ -41,7 +41,7 @@ public final class LeadershipTransfer implements AutoCloseable {
             Consensus consensus,
             PeerWatch peers,
             PeerProbe probe,
-            Referee referee,
+            HandOverReferee referee,
             Predicate<String> stalled,
             Duration electionTimeout) {
         this.referee = referee;

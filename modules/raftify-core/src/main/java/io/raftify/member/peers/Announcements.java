@@ -5,6 +5,7 @@ import io.raftify.member.wire.AnnouncedPart;
 import io.raftify.member.wire.Announcement;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
+import io.raftify.node.PeerReferee;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Referee;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ public final class Announcements {
 
     private final Map<String, ByteString> ownParts = new LinkedHashMap<>();
     private volatile Announcement own = EMPTY;
-    private volatile Referee referee = Referee.NONE;
+    private volatile PeerReferee referee = Referee.NONE;
 
     /** @param changed told who announced something else than before; must not block */
     public Announcements(Consumer<String> changed) {
@@ -49,7 +50,7 @@ public final class Announcements {
     }
 
     /** The referee's report changes too often to be a part of the announcement, so every question and answer carries it. */
-    public void exchangeReportsOf(Referee source) {
+    public void exchangeReportsOf(PeerReferee source) {
         referee = source;
     }
 

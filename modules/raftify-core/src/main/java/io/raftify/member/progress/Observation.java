@@ -2,7 +2,7 @@ package io.raftify.member.progress;
 
 import com.google.protobuf.ByteString;
 import io.raftify.member.calls.Demand;
-import io.raftify.node.Referee.Verdict;
+import io.raftify.node.StallReferee.Verdict;
 import java.util.Set;
 
 /**

@@ -12,7 +12,7 @@ import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
-import io.raftify.node.Referee;
+import io.raftify.node.StallReferee;
 import io.raftify.transport.MemberTransport;
 import java.util.Collections;
 import java.util.HashSet;
@@ -50,7 +50,7 @@ public final class ProgressWatch implements AutoCloseable {
     private final Consensus consensus;
     private final PeerParts peers;
     private final CallParts calls;
-    private final Referee referee;
+    private final StallReferee referee;
     private final Observer observer;
     private final LeaderNews news;
     private final ScheduledExecutorService thread;

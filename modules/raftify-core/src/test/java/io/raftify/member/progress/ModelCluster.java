@@ -8,7 +8,7 @@ import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.wire.Pulse;
-import io.raftify.node.Referee.Verdict;
+import io.raftify.node.StallReferee.Verdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftify.replication.deploy;
 
-import io.raftify.node.Referee;
+import io.raftify.node.HandOverReferee;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.wire.StandingReport;
@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the questions of {@link Referee} about a transfer, a removal and a stop. Thread-safe. */
+/** Answers the questions of {@link HandOverReferee} about a transfer, a removal and a stop. Thread-safe. */
 record Departures(Shell shell, Watch watch, LocalState state, boolean hasFindings, Runnable wake) {
 
     /** How long commands pause for a removal that is not repeated, and how long a stop waits for a successor. */

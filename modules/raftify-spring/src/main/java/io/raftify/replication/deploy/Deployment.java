@@ -265,15 +265,11 @@ public final class Deployment implements Referee, AutoCloseable {
     public @Nullable String deadlock() {
         Shell shell = shell();
         boolean lasts = isStranded() && watch().waitsLong() && shell.ask(Agreement::standing) == Standing.UNCONFIRMED;
-        return lasts ? "its state is not confirmed. " + withoutPeriod(shell.waitsFor()) : null;
+        return lasts ? "its state is not confirmed. " + shell.waitsFor().clause() : null;
     }
 
     private boolean isStranded() {
         return shell().waitsFor() == Wait.DECIDING_BUILD || shell().waitsFor() == Wait.STATE;
-    }
-
-    private static String withoutPeriod(Wait wait) {
-        return wait.message().substring(0, wait.message().length() - 1);
     }
 
     @Override
@@ -478,7 +474,7 @@ public final class Deployment implements Referee, AutoCloseable {
             return null;
         }
         Wait wait = shell.takesCommands() || shell.ledTerm() == 0 ? Wait.LEADER : shell.waitsFor();
-        return "it takes no commands now. " + withoutPeriod(wait);
+        return "it takes no commands now. " + wait.clause();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.raftify.replication.deploy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftify.node.Referee.Verdict;
+import io.raftify.node.StallReferee.Verdict;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Entry.Note;
@@ -49,7 +49,7 @@ final class SteppingAside {
 
     // The leader
 
-    /** See {@link io.raftify.node.Referee#answers}. */
+    /** See {@link io.raftify.node.StallReferee#answers}. */
     ShownAnswers answers() {
         long shown = fence.shown();
         ShownAnswers.Builder answers = ShownAnswers.newBuilder().setShown(shown);
@@ -65,7 +65,7 @@ final class SteppingAside {
         return rules.standing() == Standing.CONFIRMED ? rules.summary().unchecked() : List.of();
     }
 
-    /** See {@link io.raftify.node.Referee#endAnswers}. */
+    /** See {@link io.raftify.node.StallReferee#endAnswers}. */
     synchronized boolean endAnswers(long term, byte[] compared) {
         ShownAnswers answers = answers();
         if (!Arrays.equals(answers.toByteArray(), compared) || !fence.closeAfter(answers.getShown())) {
@@ -77,12 +77,12 @@ final class SteppingAside {
 
     // A follower
 
-    /** See {@link io.raftify.node.Referee#mayTakeOver}. */
+    /** See {@link io.raftify.node.StallReferee#mayTakeOver}. */
     boolean mayTakeOver() {
         return !shell.company().earlierRelease() && !shell.isDoubted() && shell.ask(Agreement::maySucceedLeader);
     }
 
-    /** See {@link io.raftify.node.Referee#compareWith}. */
+    /** See {@link io.raftify.node.StallReferee#compareWith}. */
     synchronized Verdict compareWith(byte[] bytes) {
         ShownAnswers answers;
         try {
