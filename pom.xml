@@ -4,7 +4,7 @@
 
   <groupId>io.raftify</groupId>
   <artifactId>raftify-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>raftify for Spring</name>
   <description>Strongly consistent, replicated state inside an ordinary Spring Boot application</description>
@@ -42,6 +42,8 @@
   </modules>
 
   <properties>
+    <!-- the version of every module; a release overrides it -->
+    <revision>0.1.0-SNAPSHOT</revision>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
@@ -388,6 +390,27 @@
                 <banDuplicatePomDependencyVersions/>
               </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Maven would install and deploy the POMs with the unresolved property "revision", which no other project can use. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <id>published-pom</id>
+            <!-- after every jar, so that the POM inside a jar does not depend on who releases it -->
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftify</groupId>
     <artifactId>raftify-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>raftify-spring-boot-starter</artifactId>
   <name>raftify: Spring Boot starter</name>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftify</groupId>
     <artifactId>raftify-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-bom</artifactId>
@@ -88,23 +88,12 @@
         <!-- Removes the parent, which would impose its Spring Boot and Netty versions on applications. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>flatten</goal>
-            </goals>
-            <configuration>
-              <flattenMode>bom</flattenMode>
-              <updatePomFile>true</updatePomFile>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-              <pomElements>
-                <properties>remove</properties>
-              </pomElements>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <flattenMode>bom</flattenMode>
+          <pomElements>
+            <properties>remove</properties>
+          </pomElements>
+        </configuration>
       </plugin>
     </plugins>
   </build>

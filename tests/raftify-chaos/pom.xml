@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftify</groupId>
     <artifactId>raftify-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftify-chaos</artifactId>

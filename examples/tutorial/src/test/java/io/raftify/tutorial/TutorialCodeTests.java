@@ -90,7 +90,9 @@ class TutorialCodeTests {
         Guide.blocks(Guide.pages()).forEach(project::edit);
         String page = project.files().get("pom.xml").replaceAll("\\s", "");
         String module = Guide.read(Path.of("pom.xml")).replaceAll("\\s", "");
-        String version = find("<version>.*?</version>", module).get(0);
+        String version = find("<revision>.*?</revision>", Guide.read(Path.of("../../pom.xml")))
+                .get(0)
+                .replace("revision>", "version>");
         String bootLine = SpringBootVersion.getVersion().replaceFirst("^(\\d+\\.\\d+\\.).*", "$1");
 
         assertThat(find("<dependency>.*?</dependency>", page))

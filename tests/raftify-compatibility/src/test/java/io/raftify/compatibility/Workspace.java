@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.springframework.util.FileSystemUtils;
 
 /** Runs build tools outside the checkout. Nothing is written to the user's local Maven repository. */
@@ -81,19 +80,8 @@ final class Workspace {
     }
 
     private static void setVersion(Path clone) throws IOException {
-        String current = Pattern.compile("<version>.*</version>")
-                .matcher(Files.readString(clone.resolve("pom.xml")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
-        for (String name :
-                Archives.read(clone, file -> file.endsWith("pom.xml")).keySet()) {
-            Path pom = clone.resolve(name);
-            Files.writeString(
-                    pom,
-                    Files.readString(pom).replaceFirst(Pattern.quote(current), "<version>" + VERSION + "</version>"));
-        }
+        Path pom = clone.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceFirst("<revision>[^<]*", "<revision>" + VERSION));
     }
 
     /** Returns the application's executable jar. */
