@@ -12,6 +12,8 @@
   <description>Checks this version against the API and stored data of earlier releases. Never deployed.</description>
 
   <properties>
+    <!-- This module is built last, so it has the machine to itself. -->
+    <forkCount>2</forkCount>
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

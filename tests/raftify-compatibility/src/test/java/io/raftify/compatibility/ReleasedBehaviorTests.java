@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Runs the {@link Programs} that notice the changes of previews 5 and 6, on previews 4 to 6 and on this version. This version behaves like
+ * Runs the {@link Programs} that notice the changes of previews 5 and 6 on this version. It behaves like
  * preview 5 by default, and like preview 4 with {@code raftify.compatibility=preview-4}. Each exception has its reason in the program's
  * annotation. {@value #FILTER} selects programs by a regular expression.
  */
@@ -39,33 +39,11 @@ class ReleasedBehaviorTests {
 
     @Test
     @Tag("slow")
-    void preview4BehavesAsRecorded() throws Exception {
-        assertObserved("preview-4", ReleaseBuild.of(Release.PREVIEW_4).recorderClassPath(), "", Program::onPreview4);
-    }
-
-    @Test
-    @Tag("slow")
-    void preview5BehavesAsRecorded() throws Exception {
-        assertObserved("preview-5", ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath(), "", Program::onPreview5);
-    }
-
-    @Test
-    @Tag("slow")
-    void preview6BehavesAsRecorded() throws Exception {
-        assertObserved(
-                "preview-6",
-                ReleaseBuild.of(Release.PREVIEW_6).recorderClassPath(),
-                "",
-                program -> program.brokenOnPreview6().isEmpty() ? byDefault(program) : program.brokenOnPreview6());
-    }
-
-    @Test
-    @Tag("slow")
     void defaultIsTheBehaviorOfPreview5() throws Exception {
         assertObserved("default", Jvm.classPath(), "", ReleasedBehaviorTests::byDefault);
     }
 
-    private static String byDefault(Program program) {
+    static String byDefault(Program program) {
         if (program.wrongOnPreview5().isEmpty()) {
             return program.onPreview5();
         }
@@ -120,7 +98,7 @@ class ReleasedBehaviorTests {
                         .hasSizeLessThanOrEqualTo(program.onPreview4().equals(program.onPreview5()) ? 0 : 1));
     }
 
-    private static void assertObserved(
+    static void assertObserved(
             String variant, List<Path> classPath, String compatibility, Function<Program, String> expectation)
             throws IOException, InterruptedException {
         Path directory = Path.of("target", "behavior", variant).toAbsolutePath();

@@ -49,7 +49,15 @@ class StoredTablesDataTests {
         return releases().map(release -> new Recording(release, release.formatLevel(), "file"));
     }
 
-    static Stream<Recording> others() {
+    static Stream<Recording> othersOfTheLatestRelease() {
+        return others().filter(recording -> recording.release().equals(Release.latest()));
+    }
+
+    static Stream<Recording> othersOfEarlierReleases() {
+        return others().filter(recording -> !recording.release().equals(Release.latest()));
+    }
+
+    private static Stream<Recording> others() {
         return recordings().filter(recording -> defaults().noneMatch(recording::equals));
     }
 
@@ -68,9 +76,16 @@ class StoredTablesDataTests {
     }
 
     @Tag("extended")
-    @ParameterizedTest
-    @MethodSource("others")
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("othersOfTheLatestRelease")
     void tablesOpenWholeWithTheOtherStoresAndLevels(Recording recording, @TempDir Path work) throws Exception {
+        assertOpensWhole(recording.directory(), recording.level(), recording.store(), work);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("othersOfEarlierReleases")
+    void theSameHoldsForEarlierReleases(Recording recording, @TempDir Path work) throws Exception {
         assertOpensWhole(recording.directory(), recording.level(), recording.store(), work);
     }
 
