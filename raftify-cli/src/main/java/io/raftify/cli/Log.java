@@ -21,7 +21,7 @@ final class Log extends Subcommand {
             description = "How many commands to list at most. Default: ${DEFAULT-VALUE}")
     private int entries;
 
-    @Option(names = "--follow", description = "Goes on with those that come.")
+    @Option(names = "--follow", description = "Keeps running, and prints each new command.")
     private boolean follow;
 
     @Override
