@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.raftify</groupId>
@@ -15,6 +16,7 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <!-- .ci/release inserts url, scm and developers here. -->
 
   <modules>
     <module>modules/raftify-bom</module>
@@ -89,6 +91,8 @@
     <lint.phase>none</lint.phase>
     <!-- so does the format check, which takes half a minute in a clean clone -->
     <format.phase>none</format.phase>
+    <!-- a module that shows the version sets this phase, and version-resource.package -->
+    <version-resource.phase>none</version-resource.phase>
     <!-- errors only: the lint execution checks for warnings -->
     <error-prone.checks>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.checks>
     <!-- an argument without further effect, which the profiles "ci" and "full" replace with those checks -->
@@ -512,6 +516,40 @@
                   <compilerarg value="-processorpath"/>
                   <compilerarg pathref="maven.plugin.classpath"/>
                 </javac>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!--
+              Writes the resource that ProductVersion reads. Maven recompiles whatever depends on a changed jar, so only
+              the modules that show the commit have this resource, and it is written only when its content changes.
+            -->
+            <id>version-resource</id>
+            <phase>${version-resource.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target name="version-resource" xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <property name="source.root" location="${maven.multiModuleProjectDirectory}"/>
+                <!-- The first value of a property stays. An archive may be unpacked inside an unrelated repository, so git is not asked there. -->
+                <available property="source.cloned" file="${source.root}/.git"/>
+                <exec if:set="source.cloned" executable="git" dir="${source.root}" failifexecutionfails="false" outputproperty="source.commit" logError="true">
+                  <arg line="rev-parse --quiet --verify HEAD"/>
+                </exec>
+                <loadfile property="source.commit" srcFile="${source.root}/.mvn/archived-commit.txt" quiet="true">
+                  <filterchain>
+                    <striplinebreaks/>
+                    <linecontainsregexp regexp="^[0-9a-f]{40}"/>
+                  </filterchain>
+                </loadfile>
+                <property name="source.commit" value=""/>
+                <property name="resource.file" location="${project.build.outputDirectory}/${version-resource.package}/version.properties"/>
+                <property name="resource.text" value="version=${project.version}&#10;commit=${source.commit}&#10;"/>
+                <condition property="resource.current">
+                  <resourcecontains resource="${resource.file}" substring="${resource.text}"/>
+                </condition>
+                <echo unless:set="resource.current" file="${resource.file}" message="${resource.text}"/>
               </target>
             </configuration>
           </execution>

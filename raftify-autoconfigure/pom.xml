@@ -10,6 +10,11 @@
   <name>raftify: Spring Boot auto-configuration</name>
   <description>Auto-configuration, properties, endpoints, health and metrics</description>
 
+  <properties>
+    <version-resource.phase>process-resources</version-resource.phase>
+    <version-resource.package>io/raftify/actuate</version-resource.package>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftify</groupId>

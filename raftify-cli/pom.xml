@@ -13,6 +13,8 @@
   <properties>
     <!-- describe, verify and migrate support every store -->
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
+    <version-resource.phase>process-resources</version-resource.phase>
+    <version-resource.package>io/raftify/cli</version-resource.package>
   </properties>
 
   <dependencies>

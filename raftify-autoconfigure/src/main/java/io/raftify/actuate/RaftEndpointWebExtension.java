@@ -1,6 +1,8 @@
 package io.raftify.actuate;
 
+import com.fasterxml.jackson.annotation.JsonRootName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftify.internal.ProductVersion;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.FormatStatus;
 import java.util.Map;
@@ -12,6 +14,7 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 @EndpointWebExtension(endpoint = RaftEndpoint.class)
 public final class RaftEndpointWebExtension {
 
+    private final ProductVersion version = ProductVersion.readBeside(RaftEndpointWebExtension.class);
     private final RaftEndpoint endpoint;
     private final Supplier<Map<String, Long>> mapEntries;
     private final Supplier<Map<String, Long>> mapBytes;
@@ -36,11 +39,19 @@ public final class RaftEndpointWebExtension {
     public record FullStatus(@JsonUnwrapped Status status, TablesDescriptor tables) {}
 
     /**
-     * All fields of the response.
+     * Adds the deployment.
      *
      * @since 0.1.0
      */
     public record Response(@JsonUnwrapped FullStatus status, DeploymentStatus deployment) {}
+
+    /**
+     * All fields of the response. Scripts rely on the root name if the application's Jackson settings wrap root values.
+     *
+     * @since 0.1.0
+     */
+    @JsonRootName("Response")
+    public record VersionedResponse(@JsonUnwrapped Response status, ProductVersion raftify) {}
 
     /**
      * The status as it is served.
@@ -48,6 +59,15 @@ public final class RaftEndpointWebExtension {
      * @since 0.1.0
      */
     @ReadOperation
+    public VersionedResponse versionedResponse() {
+        return new VersionedResponse(response(), version);
+    }
+
+    /**
+     * The status without the version of raftify.
+     *
+     * @since 0.1.0
+     */
     public Response response() {
         return new Response(fullStatus(), endpoint.node().deployment());
     }

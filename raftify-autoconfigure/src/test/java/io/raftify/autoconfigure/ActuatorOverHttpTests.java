@@ -64,7 +64,8 @@ class ActuatorOverHttpTests {
             "format",
             "warnings",
             "tables",
-            "deployment");
+            "deployment",
+            "raftify");
     private static final List<String> PEER = List.of(
             "nodeId",
             "voter",
@@ -112,6 +113,7 @@ class ActuatorOverHttpTests {
             assertThat(json.get("storage").propertyNames()).containsExactlyElementsOf(STORAGE);
             assertThat(json.get("storage").get("type").asString()).isEqualTo("file");
             assertThat(json.get("storage").get("durability").asString()).isEqualTo("synced");
+            assertThat(json.get("raftify").propertyNames()).containsExactly("version", "commit");
             assertThat(json.get("commands")).hasSize(1);
             JsonNode command = json.get("commands").get(0);
             assertThat(command.propertyNames()).containsExactly("name", "version", "bean", "method", "heldBack");

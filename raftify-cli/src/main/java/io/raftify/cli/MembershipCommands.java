@@ -64,6 +64,9 @@ final class MembershipCommands {
                         table.row(trouble, text(status, trouble));
                     }
                 }
+                if (status.has("raftify")) {
+                    table.row("version", VersionText.ofMember(status.path("raftify")));
+                }
                 table.print(cli.out());
             });
         }

@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "raftify",
         mixinStandardHelpOptions = true,
-        version = "raftify 0.1.0",
+        versionProvider = VersionText.class,
         description = {
             "Shows and changes a cluster through the actuator of any member.",
             "'describe', 'dump', 'verify', 'migrate' and 'restore' work on files, and need no member."

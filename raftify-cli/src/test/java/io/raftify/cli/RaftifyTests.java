@@ -105,6 +105,14 @@ class RaftifyTests {
         assertThat(run("members").out()).contains("n1").doesNotContain("n2");
     }
 
+    @Test
+    void cliAndMemberShowTheVersionAndTheCommit() {
+        String version = "\\d+\\.\\d+\\.\\d+\\S* \\(commit ([0-9a-f]{40}|unknown)\\)\\R";
+
+        assertThat(run("--version").out()).matches("raftify " + version);
+        assertThat(run("status").out()).containsPattern("version +" + version + "\\z");
+    }
+
     /** With an empty data directory, by itself. */
     private ConfigurableApplicationContext join(String nodeId) {
         ConfigurableApplicationContext member = start(
