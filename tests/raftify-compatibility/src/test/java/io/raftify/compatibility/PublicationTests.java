@@ -1,17 +1,21 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,40 +34,42 @@ import tools.jackson.databind.json.JsonMapper;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Runs shell scripts")
 class PublicationTests {
 
-    private static final List<String> MODULES = Stream.of(
-                    "asm",
-                    "autoconfigure",
-                    "cli",
-                    "client",
-                    "client-spring-boot-starter",
-                    "coordination",
-                    "core",
-                    "jraft",
-                    "lmdb",
-                    "rocksdb",
-                    "spring",
-                    "spring-boot-starter",
-                    "test")
-            .map(name -> "raftify-" + name)
+    /** The directories of the product, which are at the top level and in {@code modules}. */
+    private static final List<String> MODULES = Stream.of(Workspace.CHECKOUT, Workspace.CHECKOUT.resolve("modules"))
+            .flatMap(parent -> Stream.of(parent.toFile().listFiles()))
+            .filter(module -> new File(module, "pom.xml").exists())
+            .map(File::getName)
+            .filter(name -> name.startsWith("raftify-") && !name.equals("raftify-bom"))
             .toList();
+
+    private static final String CLI_ARCHIVE = "raftify-cli-" + Workspace.VERSION + "-bin.zip";
+    private static final String CHART = "raftify-" + Workspace.VERSION + ".tgz";
+    private static final String DEVELOPER = "Build & Test";
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static Workspace workspace;
     private static Path cliHome;
+    private static ThrowawayKey key;
+    private static String rebuildOutput;
 
     @TempDir
     Path directory;
 
     @BeforeAll
-    static void deploy(@TempDir Path root) throws Exception {
+    static void release(@TempDir Path root) throws Exception {
+        Workspace.assumeInstalled("gpg");
+        Workspace.assumeInstalled("helm");
+        key = ThrowawayKey.generate(root.resolve("key"), DEVELOPER + " <test@example.com>", "");
         workspace = new Workspace(root);
-        workspace.installAndDeploy();
+        workspace.cloneCheckout();
+        workspace.buildRelease(key);
+        rebuildOutput = workspace.installAndRebuild(MODULES);
         // Unlike the JDK, unzip restores the launcher's executable bit.
         Workspace.run(
                 "unzip",
                 root,
-                List.of("unzip", workspace.artifact("raftify-cli", "-bin.zip").toString(), "-d", "my tools"));
+                List.of("unzip", workspace.release().resolve(CLI_ARCHIVE).toString(), "-d", "my tools"));
         cliHome = root.resolve("my tools/raftify-cli-" + Workspace.VERSION);
     }
 
@@ -73,6 +79,106 @@ class PublicationTests {
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(MODULES.stream(), Stream.of("raftify-parent", "raftify-bom"))
                                 .toList());
+    }
+
+    @Test
+    void everyFileOfTheBundleHasASignatureAndChecksums() throws Exception {
+        Map<String, byte[]> files = Archives.read(workspace.repository(), name -> !name.matches(".*\\.(asc|md5|sha1)"));
+
+        assertThat(files).hasSizeGreaterThan(4 * MODULES.size());
+        for (Map.Entry<String, byte[]> entry : files.entrySet()) {
+            Path file = workspace.repository().resolve(entry.getKey());
+            assertThat(entry.getKey()).matches("io/raftify/([a-z-]+)/(" + Workspace.VERSION + ")/\\1-\\2[^/]+");
+            assertThat(key.hasSigned(file)).as("signature of %s", file).isTrue();
+            for (String algorithm : List.of("md5", "sha1")) {
+                byte[] digest = MessageDigest.getInstance(algorithm).digest(entry.getValue());
+                assertThat(Path.of(file + "." + algorithm))
+                        .hasContent(HexFormat.of().formatHex(digest));
+            }
+        }
+    }
+
+    @Test
+    void bundleArchiveAndChartAreSigned() throws Exception {
+        for (String name : List.of("raftify-" + Workspace.VERSION + "-bundle.zip", CLI_ARCHIVE, CHART)) {
+            assertThat(key.hasSigned(workspace.release().resolve(name)))
+                    .as(name)
+                    .isTrue();
+        }
+
+        Files.copy(workspace.release().resolve(CHART + ".asc"), directory.resolve("other.asc"));
+        assertThat(key.hasSigned(Files.writeString(directory.resolve("other"), "other content")))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raftify-parent", "raftify-bom"})
+    void pomsWithoutAParentHaveWhatMavenCentralRequires(String module) throws Exception {
+        assertThat(inPom(module, "version")).isEqualTo(Workspace.VERSION);
+        assertThat(inPom(module, "url")).isEqualTo(Workspace.REPOSITORY_URL);
+        assertThat(inPom(module, "scm/url")).isEqualTo(Workspace.REPOSITORY_URL);
+        assertThat(inPom(module, "scm/connection")).isEqualTo("scm:git:" + Workspace.REPOSITORY_URL);
+        assertThat(inPom(module, "developers/developer/name")).isEqualTo(DEVELOPER);
+        assertThat(inPom(module, "developers/developer/email")).isEqualTo("test@example.com");
+        for (String element : List.of("name", "description", "licenses/license/name", "licenses/license/url")) {
+            assertThat(inPom(module, element)).as(element).isNotBlank();
+        }
+    }
+
+    @Test
+    void modulesHaveANameAndInheritFromTheReleasedParent() throws Exception {
+        for (String module : MODULES) {
+            assertThat(inPom(module, "parent/version")).as(module).isEqualTo(Workspace.VERSION);
+            assertThat(inPom(module, "name")).as(module).isNotBlank();
+            assertThat(inPom(module, "description")).as(module).isNotBlank();
+            assertThat(sbom(module).findValuesAsString("purl")).as(module).noneMatch(purl -> purl.contains("SNAPSHOT"));
+        }
+    }
+
+    @Test
+    void twoBuildsOfOneCommitGiveIdenticalJars() throws IOException {
+        Map<String, byte[]> jars = Archives.read(workspace.repository(), name -> name.endsWith(".jar"));
+        List<String> different = new ArrayList<>();
+        for (String name : jars.keySet()) {
+            if (Files.mismatch(
+                            workspace.repository().resolve(name),
+                            workspace.rebuilt().resolve(name))
+                    != -1) {
+                different.add(name);
+            }
+        }
+        Path archive = workspace.rebuilt().resolve(Path.of("io/raftify/raftify-cli", Workspace.VERSION, CLI_ARCHIVE));
+
+        assertThat(jars).hasSizeGreaterThan(3 * MODULES.size());
+        assertThat(different).isEmpty();
+        assertThat(Files.mismatch(workspace.release().resolve(CLI_ARCHIVE), archive))
+                .isEqualTo(-1);
+    }
+
+    @Test
+    void newCommitRebuildsNoJarBelowTheAutoConfiguration() {
+        String suffix = "-" + Workspace.VERSION + ".jar";
+
+        assertThat(rebuildOutput.lines().filter(line -> line.contains("Building jar")))
+                .anyMatch(line -> line.endsWith("raftify-autoconfigure" + suffix))
+                .noneMatch(line -> line.endsWith("raftify-core" + suffix) || line.endsWith("raftify-spring" + suffix));
+    }
+
+    @Test
+    void chartHasTheVersion() throws Exception {
+        assertThat(Workspace.run("helm", workspace.release(), List.of("helm", "show", "chart", CHART))
+                        .lines())
+                .contains("version: " + Workspace.VERSION);
+    }
+
+    @Test
+    void cliShowsTheVersionAndTheCommit() throws Exception {
+        assertThat(Workspace.run(
+                                "version",
+                                directory,
+                                List.of(cliHome.resolve("bin/raftify").toString(), "--version"))
+                        .lines())
+                .contains("raftify " + Workspace.VERSION + " (commit " + workspace.releasedCommit() + ")");
     }
 
     @Test
@@ -203,19 +309,19 @@ class PublicationTests {
         assertClusterWorks(
                 "maven-" + boot,
                 boot,
+                workspace.releasedCommit(),
                 List.of(JAVA, "-jar", workspace.buildWithMaven(boot, true).toString()));
     }
 
     @Test
     void gradleApplicationRunsThreeMembers() throws Exception {
-        assumeTrue(
-                Pattern.compile(File.pathSeparator)
-                        .splitAsStream(System.getenv("PATH"))
-                        .anyMatch(entry -> Files.isExecutable(Path.of(entry, "gradle"))),
-                "Gradle is not on PATH");
+        Workspace.assumeInstalled("gradle");
 
         assertClusterWorks(
-                "gradle", "4.1.3", List.of(workspace.buildWithGradle("4.1.3").toString()));
+                "gradle",
+                "4.1.3",
+                workspace.installedCommit(),
+                List.of(workspace.buildWithGradle("4.1.3").toString()));
     }
 
     @Test
@@ -229,10 +335,13 @@ class PublicationTests {
         assertThat(log).content().contains("Spring Boot 4.0").doesNotContain("NoClassDefFoundError");
     }
 
-    private void assertClusterWorks(String name, String boot, List<String> launcher) throws Exception {
+    private void assertClusterWorks(String name, String boot, String commit, List<String> launcher) throws Exception {
         try (ShopCluster cluster = new ShopCluster()) {
             cluster.start(name, launcher, directory);
             assertThat(cluster.output(0)).contains("(v" + boot + ")").doesNotContain("is not checked");
+            JsonNode product = cluster.get(0, "/actuator/raft").path("raftify");
+            assertThat(product.path("version").asString()).isEqualTo(Workspace.VERSION);
+            assertThat(product.path("commit").asString()).isEqualTo(commit);
 
             assertThat(cluster.http(0).json("POST", "/stock/pen?quantity=5").asInt())
                     .isEqualTo(5);
@@ -266,6 +375,17 @@ class PublicationTests {
             assertThat(unavailable.statusCode()).isEqualTo(503);
             assertThat(unavailable.headers().firstValue("Content-Type")).contains("application/problem+json");
         }
+    }
+
+    private static String inPom(String module, String path) throws Exception {
+        File pom = workspace.artifact(module, ".pom").toFile();
+        return XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(
+                        "/project/" + path,
+                        DocumentBuilderFactory.newInstance()
+                                .newDocumentBuilder()
+                                .parse(pom));
     }
 
     private static JsonNode sbom(String module) throws IOException {

@@ -1,12 +1,15 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.springframework.util.FileSystemUtils;
 
 /** Runs build tools outside the checkout. Nothing is written to the user's local Maven repository. */
@@ -15,10 +18,12 @@ final class Workspace {
     /** A version that no other repository has, so an earlier installation cannot hide a missing artifact. */
     static final String VERSION = "0.0.0-check";
 
+    static final String REPOSITORY_URL = "https://example.com/raftify";
+
     /** Holds the logs, and caches downloads between runs. */
     private static final Path OUTPUT = Path.of("target", "publication").toAbsolutePath();
 
-    private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+    static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
 
     /** The local repository of the clone's build, which Gradle reads. */
     private static final Path PRODUCER = OUTPUT.resolve("producer");
@@ -26,15 +31,23 @@ final class Workspace {
     /** The local repository of Maven applications, which must download raftify from {@link #repository()}. */
     private static final Path CONSUMER = OUTPUT.resolve("consumer");
 
-    /** Error Prone changes no artifact, and would double the time of the build. */
-    private static final String WITHOUT_ERROR_PRONE = "-Derror-prone.arg=-Xlint:-options";
-
     private final Path root;
 
     Workspace(Path root) {
         this.root = root;
     }
 
+    /** The directory that the release command has written. */
+    Path release() {
+        return root.resolve("clone/target/release");
+    }
+
+    /** The Maven repository of a second build of the released commit. */
+    Path rebuilt() {
+        return root.resolve("rebuilt");
+    }
+
+    /** The unpacked bundle. */
     Path repository() {
         return root.resolve("repository");
     }
@@ -43,45 +56,73 @@ final class Workspace {
         return repository().resolve(Path.of("io", "raftify", module, VERSION, module + "-" + VERSION + suffix));
     }
 
-    /** Commits the working tree to a new git repository, clones that by URL, and runs the documented commands. */
-    void installAndDeploy() throws IOException, InterruptedException {
+    String releasedCommit() throws IOException, InterruptedException {
+        return git(root.resolve("clone"), "rev-parse", "HEAD");
+    }
+
+    String installedCommit() throws IOException, InterruptedException {
+        return git(root.resolve("clone"), "rev-parse", "HEAD~");
+    }
+
+    /** Commits the working tree to a new git repository, adds an empty commit, and clones that by URL. */
+    void cloneCheckout() throws IOException, InterruptedException {
         FileSystemUtils.deleteRecursively(PRODUCER.resolve("io/raftify"));
         FileSystemUtils.deleteRecursively(CONSUMER.resolve("io/raftify"));
         Path origin = Files.createDirectories(root.resolve("origin"));
-        run("git", origin, List.of("git", "init"));
-        run("git", CHECKOUT, List.of("git", "--git-dir=" + origin.resolve(".git"), "--work-tree=.", "add", "."));
-        run(
-                "git",
-                origin,
-                List.of(
-                        "git",
-                        "-c",
-                        "user.name=test",
-                        "-c",
-                        "user.email=test@example.com",
-                        "commit",
-                        "--no-gpg-sign",
-                        "-m",
-                        "Test"));
-        run("git", root, List.of("git", "clone", origin.toUri().toString(), "clone"));
-        Path clone = root.resolve("clone");
-        setVersion(clone);
-        maven("install", clone, PRODUCER, "install", "-DskipTests", WITHOUT_ERROR_PRONE);
-        maven(
-                "deploy",
-                clone,
-                PRODUCER,
-                "-Prelease",
-                "deploy",
-                "-DskipTests",
-                WITHOUT_ERROR_PRONE,
-                "-Drelease.directory=" + repository());
-        FileSystemUtils.deleteRecursively(clone);
+        git(origin, "init");
+        git(CHECKOUT, "--git-dir=" + origin.resolve(".git"), "--work-tree=.", "add", ".");
+        git(origin, "commit", "--no-gpg-sign", "-m", "Installed");
+        git(origin, "commit", "--no-gpg-sign", "--allow-empty", "-m", "Released");
+        git(root, "clone", origin.toUri().toString(), "clone");
     }
 
-    private static void setVersion(Path clone) throws IOException {
-        Path pom = clone.resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replaceFirst("<revision>[^<]*", "<revision>" + VERSION));
+    /** Runs the release command, which builds from a source archive, and unpacks its bundle. */
+    void buildRelease(ThrowawayKey key) throws IOException, InterruptedException {
+        Path clone = root.resolve("clone");
+        List<String> command =
+                new ArrayList<>(List.of(clone.resolve(".ci/release").toString(), VERSION));
+        command.addAll(repositoryOptions(PRODUCER));
+        ProcessBuilder builder = process(clone, command);
+        builder.environment().put("RAFTIFY_REPOSITORY_URL", REPOSITORY_URL);
+        builder.environment().put("RAFTIFY_SIGNING_KEY", key.privateKey());
+        run("release", builder);
+        Archives.extract(release().resolve("raftify-" + VERSION + "-bundle.zip"), repository());
+    }
+
+    /** Installs the first commit from a git worktree, and then builds the given modules of the released commit there. Returns the output of that build. */
+    String installAndRebuild(List<String> modules) throws IOException, InterruptedException {
+        Path worktree = root.resolve("worktree");
+        String version = "-Drevision=" + VERSION;
+        git(root.resolve("clone"), "worktree", "add", worktree.toString(), installedCommit());
+        maven("install", worktree, PRODUCER, "install", "-DskipTests", version);
+        git(worktree, "checkout", releasedCommit());
+        return maven(
+                "rebuild",
+                worktree,
+                PRODUCER,
+                "-Prelease",
+                "-pl",
+                ":" + String.join(",:", modules),
+                "-am",
+                "deploy",
+                "-DskipTests",
+                version,
+                "-Drelease.directory=" + rebuilt());
+    }
+
+    static String git(Path directory, String... arguments) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of("git", "-c", "user.name=test", "-c", "user.email=test@example.com"));
+        command.addAll(List.of(arguments));
+        return run("git", directory, command).strip();
+    }
+
+    static void assumeInstalled(String program) {
+        assumeTrue(
+                Pattern.compile(File.pathSeparator)
+                        .splitAsStream(System.getenv("PATH"))
+                        .anyMatch(entry -> Files.isExecutable(Path.of(entry, program))),
+                program + " is not on PATH");
     }
 
     /** Returns the application's executable jar. */
@@ -123,26 +164,39 @@ final class Workspace {
         return application;
     }
 
-    private static void maven(String name, Path directory, Path localRepository, String... arguments)
+    private static String maven(String name, Path directory, Path localRepository, String... arguments)
             throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(CHECKOUT.resolve("mvnw").toString(), "-B", "-ntp"));
+        command.addAll(repositoryOptions(localRepository));
+        command.addAll(List.of(arguments));
+        return run(name, directory, command);
+    }
+
+    private static List<String> repositoryOptions(Path localRepository) {
         // The tail is read-only and saves downloads. Surefire sets localRepository.
         String tail = System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
-        List<String> command = new ArrayList<>(List.of(
-                CHECKOUT.resolve("mvnw").toString(),
-                "-B",
-                "-ntp",
-                "-Dmaven.repo.local=" + localRepository,
-                "-Dmaven.repo.local.tail=" + tail));
-        command.addAll(List.of(arguments));
-        run(name, directory, command);
+        return List.of("-Dmaven.repo.local=" + localRepository, "-Dmaven.repo.local.tail=" + tail);
     }
 
     /** Returns the output of a command, which must succeed. */
     static String run(String name, Path directory, List<String> command) throws IOException, InterruptedException {
+        return run(name, process(directory, command));
+    }
+
+    static String run(String name, ProcessBuilder builder) throws IOException, InterruptedException {
         Path log = newLog(name);
-        assertThat(Jvm.succeeds(process(directory, command), log))
-                .as("%s succeeds; see %s", command, log)
+        assertThat(Jvm.succeeds(builder, log))
+                .as("%s succeeds; see %s", builder.command(), log)
                 .isTrue();
+        return Files.readString(log);
+    }
+
+    /** Returns the output of a command, which must fail. */
+    static String runFailing(String name, ProcessBuilder builder) throws IOException, InterruptedException {
+        Path log = newLog(name);
+        assertThat(Jvm.succeeds(builder, log))
+                .as("%s fails; see %s", builder.command(), log)
+                .isFalse();
         return Files.readString(log);
     }
 
@@ -150,12 +204,16 @@ final class Workspace {
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
         // These would point the tools back at the checkout.
         builder.environment().keySet().removeIf(name -> name.matches("GIT_(DIR|WORK_TREE|INDEX_FILE)|MAVEN_.*BASEDIR"));
+        // No test may use the secrets of a real release.
+        builder.environment().keySet().removeIf(name -> name.matches("RAFTIFY_(SIGNING|CENTRAL)_.*"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().merge("JAVA_TOOL_OPTIONS", " -XX:TieredStopAtLevel=1", String::concat);
         return builder;
     }
 
     static Path newLog(String name) throws IOException {
-        return Files.writeString(Files.createDirectories(OUTPUT).resolve(name + ".log"), "");
+        // Test classes run in parallel JVMs.
+        String file = name + "-" + ProcessHandle.current().pid() + ".log";
+        return Files.writeString(Files.createDirectories(OUTPUT).resolve(file), "");
     }
 }
