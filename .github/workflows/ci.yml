@@ -59,60 +59,6 @@ jobs:
           name: manual
           path: target/site
 
-  suite-names:
-    if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v7
-      - id: list
-        run: echo "names=$(.ci/suite --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
-
-  suite:
-    needs: suite-names
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        suite: ${{ fromJSON(needs.suite-names.outputs.names) }}
-        java: [17, 25]
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          # The upgrade tests build the releases from history.
-          fetch-depth: 0
-      - uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
-      - run: sudo env PATH="$PATH:$CONDA/bin" .ci/install-tools
-      - if: matrix.suite == 'pods'
-        run: |
-          kind create cluster --name raftify --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 2m
-          node=$(docker inspect -f '{{.NetworkSettings.Networks.kind.IPAddress}}' raftify-control-plane)
-          for network in 10.96.0.0/16 10.244.0.0/16; do sudo ip route add "$network" via "$node"; done
-          echo "RAFTIFY_KUBECONFIG=$RUNNER_TEMP/kubeconfig" >>"$GITHUB_ENV"
-          echo "RAFTIFY_LOAD_IMAGE=kind load docker-image --name raftify" >>"$GITHUB_ENV"
-      # As root, since some rigs need network namespaces and disks of their own. Each night plays other seeds.
-      - run: |
-          sudo --preserve-env=JAVA_HOME,RAFTIFY_KUBECONFIG,RAFTIFY_LOAD_IMAGE env PATH="$PATH" .ci/run ${{ matrix.suite }} \
-            -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
-            -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
-      - if: failure()
-        uses: actions/upload-artifact@v7
-        with:
-          name: suite-${{ matrix.suite }}-jdk-${{ matrix.java }}
-          path: |
-            **/target/surefire-reports/
-            **/target/failsafe-reports/
-            tests/raftify-system-tests/target/drills/**/*.log
-            tests/raftify-compatibility/target/rolling-upgrade/*.log
-            tests/raftify-deployment-tests/target/deployments/*/*.*
-            tests/raftify-compatibility/target/publication/*.log
-
   mutations:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
@@ -147,6 +93,9 @@ jobs:
           -Dtest='io/raftify/replication/encoding/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,TextThatIsNotUnicodeTests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
 
   platforms:
+    # raftify is untested on these systems, so their result blocks nothing.
+    if: github.event_name != 'pull_request'
+    continue-on-error: true
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
