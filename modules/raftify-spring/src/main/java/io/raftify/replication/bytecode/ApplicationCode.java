@@ -103,7 +103,7 @@ public final class ApplicationCode {
     /** Reads the class file, so it also works for a class whose members refer to missing classes. */
     public static boolean hasRaftifyAnnotations(Class<?> type) {
         return !LibraryCode.contains(type)
-                && ClassFiles.bytes(Type.getInternalName(type), type)
+                && ClassFileReader.bytes(Type.getInternalName(type), type)
                         .map(file -> new String(file, StandardCharsets.ISO_8859_1))
                         .filter(ANNOTATION.asPredicate())
                         .isPresent();

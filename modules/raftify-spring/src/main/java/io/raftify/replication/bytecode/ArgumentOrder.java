@@ -92,7 +92,7 @@ public final class ArgumentOrder {
         return !visited.add(List.of(method, operand))
                 || files.code(method)
                         .anyMatch(code -> !code.sites().isEmpty()
-                                && code.acceptsAllUses(Code.argument(operand), this::ignoresOrder));
+                                && code.acceptsAllUses(ValueSources.argument(operand), this::ignoresOrder));
     }
 
     private boolean ignoresOrder(Site use, int operand) {

@@ -207,7 +207,7 @@ public final class BuildCode {
                         .reduce((outer, inner) -> inner)
                         .ifPresent(jar -> libraries.add(jar.group()));
             } else if (isApplication(first, name)) {
-                ClassFiles.bytes(name, first).ifPresent(file -> {
+                ClassFileReader.bytes(name, first).ifPresent(file -> {
                     checksums += checksum(file);
                     addNames(file, pending);
                 });
@@ -224,8 +224,8 @@ public final class BuildCode {
 
     private static void addNames(byte[] bytes, Deque<String> names) {
         ClassReader file = new ClassReader(bytes);
-        ClassFiles.classesNamedIn(file).forEach(names::add);
-        ClassFiles.constants(file, CONSTANT_UTF8)
+        ClassFileReader.classesNamedIn(file).forEach(names::add);
+        ClassFileReader.constants(file, CONSTANT_UTF8)
                 .mapToObj(at ->
                         new String(bytes, at + Character.BYTES, file.readUnsignedShort(at), StandardCharsets.UTF_8))
                 .flatMap(text -> IN_SIGNATURE.matcher(text).results())

@@ -1,134 +1,71 @@
 package io.raftify.replication.bytecode;
 
 import io.raftify.annotation.Deterministic.Kind;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Why something in a replicated bean could make members differ, and what to write instead; and the calls of the JDK and of
- * well-known libraries that do so. Of those there are the {@link Call#key() beginnings}, so that a package, a class or a part
- * of a method's name stands for all of them.
- */
+/** Why something in a replicated bean could make members differ, and what to write instead. */
 enum Cause {
     CLOCK(
             Kind.CLOCK,
             "reads the clock",
             "each member gets another time, and so does a replay after a restart.",
             "Take the time from CommandContext.time() or an injected ClusterClock.",
-            "java/lang/System (currentTimeMillis|nanoTime)",
-            "java/time/\\S+ now",
-            "java/time/(Clock|InstantSource) (system|tick(Millis|Minutes|Seconds)|instant|millis)",
-            "java/util/(Date|GregorianCalendar) <init>\\(\\)",
-            "java/util/Calendar getInstance",
-            "kotlin(/time|x/datetime)/(Clock\\S*|Instant\\$Companion) now",
-            "kotlinx/datetime/ClockKt todayIn",
-            "kotlin/time/\\S+ (markNow|elapsedNow|has(Not)?PassedNow)",
-            Cause.FURTHER,
-            "org/joda/time/(\\S+ (now|currentTimeMillis|is\\w+Now)|(\\w*Date\\w*|LocalTime|Instant|YearMonth) <init>\\((Lorg/joda/time/DateTimeZone;)?\\))"),
+            NondeterministicCalls.CLOCK),
     RANDOM(
             Kind.RANDOM,
             "draws random numbers",
             "each member gets other numbers.",
             "Draw them from CommandContext.random().",
-            "java/lang/(Strict)?Math random",
-            "java/security/SecureRandom ",
-            "java/util/Collections shuffle\\(Ljava/util/List;\\)",
-            "java/util/(Splittable)?Random (<init>\\(\\)|next|ints|longs|doubles)",
-            "java/util/concurrent/ThreadLocalRandom current",
-            "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)",
-            Cause.FURTHER,
-            "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
+            NondeterministicCalls.RANDOM),
     KOTLIN_RANDOM(
             Kind.RANDOM,
             "draws random numbers",
             "each member gets other numbers.",
             "Use context.random().asKotlinRandom() of a CommandContext as the generator.",
-            "kotlin/\\S+ shuffle(?!\\S*/Random;)"),
+            NondeterministicCalls.KOTLIN_RANDOM),
     UUID(
             Kind.RANDOM,
             "makes a random id",
             "each member gets another id.",
             "Take it from CommandContext.uuid().",
-            "java/util/UUID randomUUID",
-            "kotlin/uuid/Uuid\\$Companion (random|generateV)",
-            "org/springframework/util/IdGenerator generateId",
-            Cause.FURTHER,
-            "com/fasterxml/uuid/\\S+ generate\\(\\)"),
+            NondeterministicCalls.UUID),
     THREADS(
             Kind.THREADS,
             "uses other threads",
             "their timing differs between members.",
             "Do the work on the command's own thread, or schedule a @LeaderEffect.",
-            "java/lang/Object (wait|notify)",
-            "java/lang/Thread(\\$\\S+)? (?!currentThread|get|interrupted|isInterrupted|threadId)",
-            "java/util/(Timer |Arrays parallel(Prefix|SetAll)|Collection parallelStream|stream/BaseStream parallel)",
-            "java/util/concurrent/(CompletionService|Exchanger|Executor\\w*|ForkJoin\\w+|Phaser|\\w*ThreadPool\\w+) ",
-            "java/util/concurrent/\\S+ (acquire|await|lock|park|tryAcquire|tryLock)",
-            "java/util/concurrent/(BlockingQueue (put|take)|TimeUnit (sleep|timed))",
-            "java/util/concurrent/\\w*Future (get\\(|join|\\w+Async|delayedExecutor|orTimeout|completeOnTimeout)",
-            "kotlin/concurrent/(ThreadsKt|TimersKt) ",
-            "kotlinx/coroutines/(Dispatchers get(?!Unconfined)|(Delay|Timeout|Executors|ThreadPoolDispatcher)Kt )",
-            "kotlinx/coroutines/\\S+Kt (async|flowOn|flux|future|launch|mono|produce)",
-            "org/springframework/(core/task|scheduling)/",
-            "reactor/core/scheduler/"),
+            NondeterministicCalls.THREADS),
     IO(
             Kind.IO,
             "does I/O",
             "every member repeats it, also after a restart, and may get another result.",
             "To write or send, schedule a @LeaderEffect. To read, do so outside, and store the value with a command of its own.",
-            "com/(amazonaws|mongodb|rabbitmq)/",
-            "(feign|okhttp3|redis/clients|retrofit2|software/amazon/awssdk)/",
-            "io/(grpc|lettuce|r2dbc)/",
-            "jakarta/(jms|mail|persistence|ws/rs/client)/",
-            "java/io/(Console|File(In|Out)putStream|FileReader|FileWriter|PrintStream|RandomAccessFile) ",
-            "java/io/File (can|create|delete|exists|get\\w*Space|isDir|isFile|isHidden|last|length|list|mkdir|rename|set)",
-            "java/lang/(Process |ProcessBuilder |Runtime exec|System console)",
-            "java/net/(http/|DatagramSocket |InetAddress |NetworkInterface |ServerSocket |Socket |\\w*URLConnection )",
-            "java/net/URL (open|getContent)",
-            "java/nio/(channels/|file/Files |file/Path toRealPath)",
-            "java/sql/(?!Date|Time|Types)",
-            "javax/(naming|sql)/",
-            "kotlin/io/(ConsoleKt |TextStreamsKt read\\S+Ljava/net/URL;)",
-            "kotlin/io/(Files|path/Paths)Kt (append|copy|create|delete|forEach|list|read|use|visit|walk|write)",
-            "org/(apache/hc|apache/http|apache/kafka|hibernate|redisson)/",
-            "org/springframework/(amqp|http/client|jdbc|jms|kafka|mail|orm|r2dbc)/",
-            "org/springframework/data/(?!domain/|util/)",
-            "org/springframework/web/(client|reactive/function/client|service)/",
-            "org/springframework/core/io/(?!\\S*Resource(Loader|PatternResolver) )",
-            Cause.FURTHER,
-            "(org/(jooq|jdbi|mybatis|apache/ibatis|springframework/(transaction|messaging/(core|simp)))|com/querydsl/(jpa|sql))/"),
+            NondeterministicCalls.IO),
     EVENT(
             Kind.EVENTS,
             "publishes a Spring event",
             "its listeners run inside the command on every member, and again after a restart.",
             "Use CommandContext.publish(event), whose listeners can miss events and then get a Resync. For work that must happen, schedule a @LeaderEffect. To change other state, call the listener's method directly.",
-            "org/springframework/context/ApplicationEventPublisher publish",
-            Cause.FURTHER,
-            "org/springframework/context/event/ApplicationEventMulticaster multicast"),
+            NondeterministicCalls.EVENT),
     LOCALE(
             Kind.ENVIRONMENT,
             "uses the JVM's default locale or charset",
             "members may have other defaults.",
             "Pass a constant, such as Locale.ROOT or StandardCharsets.UTF_8.",
-            "java/lang/String (formatted|(getBytes|toLowerCase|toUpperCase)\\(\\)|<init>\\(\\[B\\)|format\\(Ljava/lang/String;)",
-            "java/nio/charset/Charset defaultCharset",
-            "java/util/Locale getDefault"),
+            NondeterministicCalls.LOCALE),
     DEFAULT_ZONE(
             Kind.ENVIRONMENT,
             "uses the JVM's default time zone",
             "members may have other defaults.",
             "Use a constant, such as ZoneOffset.UTC. On a DateFormat, call setTimeZone.",
-            "java/time/ZoneId systemDefault",
-            "java/util/TimeZone getDefault",
-            "kotlinx/datetime/TimeZone\\$Companion currentSystemDefault"),
+            NondeterministicCalls.DEFAULT_ZONE),
     PROPERTY(
             Kind.ENVIRONMENT,
             "reads a property",
             "its value may differ between members, or after a restart.",
             "Keep the value in a @ReplicatedState field, and set it with a command of its own.",
-            "java/lang/(Boolean getBoolean|Integer getInteger|Long getLong|System (getenv|getPropert))",
-            "org/springframework/core/env/PropertyResolver get"),
+            NondeterministicCalls.PROPERTY),
     COPIED_SETTING(
             Kind.ENVIRONMENT,
             "depends on a property",
@@ -145,30 +82,25 @@ enum Cause {
             "asks about its process or machine",
             "each member gets another answer.",
             "Use a constant, or store the value with a command of its own.",
-            "java/lang/(ProcessHandle current|management/|System lineSeparator|Thread (getName|getId|threadId))",
-            "java/lang/Runtime (availableProcessors|\\w+Memory|version)",
-            "java/nio/file/Path toAbsolutePath"),
+            NondeterministicCalls.MACHINE),
     THREAD_VALUE(
             Kind.ENVIRONMENT,
             "reads a value of the caller's thread",
             "a command runs on another thread, which lacks that value.",
             "If every retry has the same value, such as the user's id, pass it as an argument. Keep any other value, such as a trace id, out of the command.",
-            Cause.FURTHER,
-            "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
+            NondeterministicCalls.THREAD_VALUE),
     CACHE(
             Kind.ENVIRONMENT,
             "reads a local cache",
             "each member has other entries.",
             "Compute the value in the command, from the replicated state.",
-            Cause.FURTHER,
-            "(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)"),
+            NondeterministicCalls.CACHE),
     IDENTITY(
             Kind.IDENTITY,
             "uses the identity of an object",
             "its hash code is another number in every JVM.",
             "Use a value of the object instead, such as its id or an enum constant's name.",
-            "java/lang/System identityHashCode",
-            "java/lang/(Object|Enum) hashCode"),
+            NondeterministicCalls.IDENTITY),
     DEFAULT_TEXT(
             Kind.IDENTITY,
             "stores the text of an object that has no toString()",
@@ -184,8 +116,7 @@ enum Cause {
             "calls a function whose result depends on the processor",
             "members on other hardware may get another last digit.",
             "Use the method of the same name in StrictMath.",
-            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()",
-            "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
+            NondeterministicCalls.ARITHMETIC),
     UNREPLICATED_FIELD(
             Kind.UNREPLICATED,
             "changes a field that is not replicated",
@@ -232,9 +163,7 @@ enum Cause {
             "runs code by reflection",
             "the startup check cannot see what that code does.",
             "Call the code directly.",
-            Cause.FURTHER,
-            "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call",
-            "org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)"),
+            NondeterministicCalls.REFLECTION),
     LOOSE_CONSTANT(
             Kind.IDENTITY,
             "uses a constant that loses its identity",
@@ -286,9 +215,6 @@ enum Cause {
             "a command that is called on it skips the bean's proxy, and changes only this member.",
             "Hand out the proxy instead: inject an ObjectProvider of the bean's type, and call getObject().");
 
-    /** Precedes the calls that are not well known, and so never fail a start with {@code check=fail}. */
-    private static final String FURTHER = "";
-
     private static final String USE_EVENTS =
             "Call CommandContext.publish(event), and pass the event on in an @EventListener. Also listen for Resync, and then reload"
                     + " with a query. For work that must happen, schedule a @LeaderEffect.";
@@ -297,40 +223,29 @@ enum Cause {
     private final String what;
     private final String why;
     private final String remedy;
-    private final Pattern wellKnownCalls;
-    private final Pattern calls;
+    private final List<NondeterministicCalls> calls;
 
     /** @param remedy may have {@code {}} for the field that the detail begins with, which makes each field a cause of its own */
-    Cause(Kind kind, String what, String why, String remedy, String... calls) {
+    Cause(Kind kind, String what, String why, String remedy, NondeterministicCalls... calls) {
         this.kind = kind;
         this.what = what;
         this.why = why;
         this.remedy = remedy;
-        this.wellKnownCalls = anyOf(Stream.of(calls).takeWhile(each -> !each.equals(FURTHER)));
-        this.calls = anyOf(Stream.of(calls).filter(each -> !each.equals(FURTHER)));
-    }
-
-    /** The first alternative never matches, so that a cause can have no calls. */
-    private static Pattern anyOf(Stream<String> calls) {
-        return Pattern.compile(calls.map("|"::concat).collect(Collectors.joining("", "(?!\\S+Exception )((?!)", ")")));
+        this.calls = List.of(calls);
     }
 
     /** The causes that list the call, whether it is well known or not. */
     static Stream<Cause> of(String call) {
-        return Stream.of(values()).filter(cause -> cause.calls.matcher(call).lookingAt());
+        return Stream.of(values()).filter(cause -> cause.calls.stream().anyMatch(each -> each.contains(call)));
     }
 
     Kind kind() {
         return kind;
     }
 
-    static boolean isClockOrChance(String call) {
-        return CLOCK.has(call) || RANDOM.has(call) || UUID.has(call);
-    }
-
     /** Whether it is one of the well-known calls. */
     boolean has(String call) {
-        return wellKnownCalls.matcher(call).lookingAt();
+        return calls.stream().anyMatch(each -> each.isWellKnown(call));
     }
 
     /** @param detail the call or field, for example {@code Instant.now()} */

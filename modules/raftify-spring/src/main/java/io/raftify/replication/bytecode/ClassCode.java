@@ -174,7 +174,7 @@ public final class ClassCode {
         Class<?> owner = field.getDeclaringClass();
         try {
             return Stream.of(owner.getNestMembers())
-                    .anyMatch(member -> ClassFiles.withoutLines(member).methods.stream()
+                    .anyMatch(member -> ClassFileReader.withoutLines(member).methods.stream()
                             .filter(method -> member != owner || !method.name.equals("<init>"))
                             .flatMap(Instructions::of)
                             .anyMatch(
@@ -187,7 +187,7 @@ public final class ClassCode {
     /** Whether a method without parameters tests the field for null or zero, assigns it and returns a value; false if that is unknown. */
     public static boolean isFilledOnFirstUse(Field field) {
         return !Modifier.isFinal(field.getModifiers())
-                && ClassFiles.readableMethods(field.getDeclaringClass())
+                && ClassFileReader.readableMethods(field.getDeclaringClass())
                         .anyMatch(method -> method.desc.matches("\\(\\)[^V].*") && fills(method, field.getName()));
     }
 
@@ -213,7 +213,7 @@ public final class ClassCode {
     public static boolean hasFluentMutator(Class<?> type) {
         return Classes.hierarchy(type)
                 .takeWhile(each -> each.getClassLoader() != null)
-                .flatMap(ClassFiles::readableMethods)
+                .flatMap(ClassFileReader::readableMethods)
                 .anyMatch(ClassCode::isFluentMutator);
     }
 
@@ -247,7 +247,7 @@ public final class ClassCode {
 
     private static ClassNode read(Class<?> neighbor, String name) {
         try {
-            return ClassFiles.withoutLines(name, neighbor);
+            return ClassFileReader.withoutLines(name, neighbor);
         } catch (UnknownReachException unreadable) {
             throw new IllegalStateException(
                     "The class file of " + name + " cannot be read, so a change of " + neighbor.getName()

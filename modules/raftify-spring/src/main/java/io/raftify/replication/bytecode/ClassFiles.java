@@ -1,16 +1,11 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.asm.ClassReader;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.analysis.SourceValue;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +21,6 @@ import org.springframework.aop.framework.AopInfrastructureBean;
 /** The parsed class files that the analyses of one application context share while it starts. Thread-safe. */
 @NullMarked
 public final class ClassFiles implements AopInfrastructureBean {
-
-    private static final int CONSTANT_CLASS = 7;
-    private static final int MAJOR_VERSION_OFFSET = 6;
-    private static final int MAJOR_VERSION_OF_JAVA_0 = 44;
 
     private record Key(@Nullable ClassLoader loader, String name) {}
 
@@ -59,23 +49,14 @@ public final class ClassFiles implements AopInfrastructureBean {
     /** The class as the loader of {@code user} finds it; null if it has no file. */
     @Nullable ClassNode find(String internalName, Class<?> user) {
         Key key = new Key(user.getClassLoader(), internalName);
-        return parsed.computeIfAbsent(key, unused -> read(internalName, user, ClassReader.SKIP_FRAMES))
+        return parsed.computeIfAbsent(key, unused -> ClassFileReader.withLines(internalName, user))
                 .orElse(null);
     }
 
     /** Throws {@link UnknownReachException} if the class has no readable file. */
     ClassNode of(Class<?> type) {
         String name = Type.getInternalName(type);
-        return require(name, () -> Optional.ofNullable(find(name, type)));
-    }
-
-    private static ClassNode require(String internalName, Supplier<Optional<ClassNode>> reading) {
-        String problem = internalName.replace('/', '.') + " has no readable class file";
-        try {
-            return reading.get().orElseThrow(() -> new UnknownReachException(problem));
-        } catch (UncheckedIOException | IllegalArgumentException unreadable) {
-            throw new UnknownReachException(problem + " (" + unreadable.getMessage() + ")");
-        }
+        return ClassFileReader.require(name, () -> Optional.ofNullable(find(name, type)));
     }
 
     /** The method with the sources of its values. All checks share it, so each method is analyzed once. */
@@ -109,76 +90,5 @@ public final class ClassFiles implements AopInfrastructureBean {
 
     Inspection inspection(Class<?> bean, Supplier<Inspection> inspect) {
         return inspections.computeIfAbsent(bean, unused -> inspect.get());
-    }
-
-    /** Like {@link #of}, but without the cache, for a check that matches exact sequences of instructions. */
-    static ClassNode withoutLines(Class<?> type) {
-        return withoutLines(Type.getInternalName(type), type);
-    }
-
-    static ClassNode withoutLines(String internalName, Class<?> user) {
-        return require(internalName, () -> read(internalName, user, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES));
-    }
-
-    /** The methods {@linkplain #withoutLines(Class) without lines}; empty if the class has no readable file. */
-    static Stream<MethodNode> readableMethods(Class<?> type) {
-        try {
-            return withoutLines(type).methods.stream();
-        } catch (UnknownReachException unreadable) {
-            return Stream.empty();
-        }
-    }
-
-    private static Optional<ClassNode> read(String internalName, Class<?> user, int options) {
-        ClassLoader loader = user.getClassLoader();
-        String file = internalName + ".class";
-        return bytes(loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file))
-                .map(bytes -> {
-                    ClassNode node = new ClassNode();
-                    readerOf(internalName, bytes).accept(node, options);
-                    return node;
-                });
-    }
-
-    /** The file as the module of {@code user} finds it. */
-    static Optional<byte[]> bytes(String internalName, Class<?> user) {
-        return bytes(user.getResourceAsStream("/" + internalName + ".class"));
-    }
-
-    private static Optional<byte[]> bytes(@Nullable InputStream file) {
-        try (file) {
-            return file == null ? Optional.empty() : Optional.of(file.readAllBytes());
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("A class file cannot be read: " + unreadable, unreadable);
-        }
-    }
-
-    /** The offsets of the entries with this tag in the constant pool. */
-    static IntStream constants(ClassReader file, int tag) {
-        return IntStream.range(1, file.getItemCount())
-                .map(file::getItem)
-                .filter(offset -> offset > 0 && file.readByte(offset - 1) == tag);
-    }
-
-    /** The internal names of the classes in the constant pool. */
-    static Stream<String> classesNamedIn(ClassReader file) {
-        char[] buffer = new char[file.getMaxStringLength()];
-        return constants(file, CONSTANT_CLASS).mapToObj(offset -> file.readUTF8(offset, buffer));
-    }
-
-    /** ASM's own message names neither the class nor the Java release, and the class may belong to the JDK. */
-    private static ClassReader readerOf(String internalName, byte[] file) {
-        try {
-            return new ClassReader(file);
-        } catch (IllegalArgumentException unreadable) {
-            if (!String.valueOf(unreadable.getMessage()).startsWith("Unsupported class file")) {
-                throw unreadable;
-            }
-            int release = ByteBuffer.wrap(file).getShort(MAJOR_VERSION_OFFSET) - MAJOR_VERSION_OF_JAVA_0;
-            throw new IllegalArgumentException(
-                    unreadable.getMessage() + ". " + internalName.replace('/', '.') + " is compiled for Java " + release
-                            + ", which is newer than this version of raftify. Upgrade raftify, or build and run with an older Java",
-                    unreadable);
-        }
     }
 }

@@ -6,13 +6,8 @@ import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.AnnotationNode;
 import io.raftify.asm.tree.ClassNode;
-import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.MethodNode;
-import io.raftify.asm.tree.VarInsnNode;
-import io.raftify.asm.tree.analysis.Analyzer;
-import io.raftify.asm.tree.analysis.AnalyzerException;
 import io.raftify.asm.tree.analysis.Frame;
-import io.raftify.asm.tree.analysis.SourceInterpreter;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,55 +34,14 @@ final class Code {
         this.owner = owner;
         this.method = method;
         this.kotlin = KotlinCode.isKotlin(owner);
-        try {
-            Frame<SourceValue>[] frames = new Analyzer<>(new Sources(known)).analyze(owner.name, method);
-            for (int i = 0; i < frames.length; i++) {
-                if (frames[i] != null && method.instructions.get(i).getOpcode() >= 0) {
-                    sites.add(Call.of(this, method.instructions.get(i), frames[i]));
-                }
+        Frame<SourceValue>[] frames = ValueSources.framesOf(
+                owner, method, argument -> known.put(argument, new Site.Other(this, argument, new Frame<>(0, 0))));
+        for (int i = 0; i < frames.length; i++) {
+            if (frames[i] != null && method.instructions.get(i).getOpcode() >= 0) {
+                sites.add(Call.of(this, method.instructions.get(i), frames[i]));
             }
-        } catch (AnalyzerException malformed) {
-            throw new UnknownReachException(owner.name.replace('/', '.') + "." + method.name + " cannot be analyzed: "
-                    + malformed.getMessage());
         }
         sites.forEach(each -> known.put(each.instruction(), each));
-    }
-
-    /** Looks through copies and casts. An argument's source is a load of its number that is not in the code. */
-    private final class Sources extends SourceInterpreter {
-
-        private final Map<AbstractInsnNode, Site> known;
-        private int arguments;
-
-        Sources(Map<AbstractInsnNode, Site> known) {
-            super(Opcodes.ASM9);
-            this.known = known;
-        }
-
-        @Override
-        public SourceValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
-            AbstractInsnNode argument = new VarInsnNode(Opcodes.ALOAD, arguments++);
-            known.put(argument, new Site.Other(Code.this, argument, new Frame<>(0, 0)));
-            return new SourceValue(type.getSize(), argument);
-        }
-
-        @Override
-        public SourceValue copyOperation(AbstractInsnNode instruction, SourceValue value) {
-            return value;
-        }
-
-        @Override
-        public SourceValue unaryOperation(AbstractInsnNode instruction, SourceValue value) {
-            return instruction.getOpcode() == Opcodes.CHECKCAST ? value : super.unaryOperation(instruction, value);
-        }
-
-        @Override
-        public SourceValue naryOperation(AbstractInsnNode instruction, List<? extends SourceValue> values) {
-            boolean kotlinCast = instruction instanceof MethodInsnNode call
-                    && call.owner.equals("kotlin/jvm/internal/TypeIntrinsics")
-                    && call.name.startsWith("asMutable");
-            return kotlinCast ? values.get(0) : super.naryOperation(instruction, values);
-        }
     }
 
     ClassNode owner() {
@@ -116,12 +70,7 @@ final class Code {
 
     /** Whether a value in this method can only be its receiver. */
     boolean isThis(SourceValue value) {
-        return !isStatic() && value.insns.size() == 1 && value.insns.stream().allMatch(argument(0));
-    }
-
-    /** Recognizes the source of an argument. The receiver counts as the first. */
-    static Predicate<AbstractInsnNode> argument(int position) {
-        return source -> source instanceof VarInsnNode argument && argument.var == position;
+        return !isStatic() && value.insns.size() == 1 && value.insns.stream().allMatch(ValueSources.argument(0));
     }
 
     /** The receiver counts as the first argument. */

@@ -55,9 +55,9 @@ public final class CodeFingerprint {
         Set<String> seen = new HashSet<>(Set.of(first));
         Deque<String> pending = new ArrayDeque<>(seen);
         for (int count = 0; count < MAX_CLASSES_PER_BEAN && !pending.isEmpty(); count++) {
-            byte[] file = ClassFiles.bytes(pending.remove(), bean).orElseThrow();
+            byte[] file = ClassFileReader.bytes(pending.remove(), bean).orElseThrow();
             checksum.update(file);
-            ClassFiles.classesNamedIn(new ClassReader(file))
+            ClassFileReader.classesNamedIn(new ClassReader(file))
                     .filter(used -> !used.startsWith("java/") && !used.startsWith("["))
                     .filter(used -> seen.add(used) && root.equals(root(bean, used)))
                     .forEach(pending::add);

@@ -195,9 +195,9 @@ public final class ConstructorFingerprint {
             return Optional.empty();
         }
         try {
-            return Optional.of(ClassFiles.withoutLines(name, type));
+            return Optional.of(ClassFileReader.withoutLines(name, type));
         } catch (UnknownReachException unreadable) {
-            ClassFiles.bytes(name, type).ifPresent(checksum::update);
+            ClassFileReader.bytes(name, type).ifPresent(checksum::update);
             return Optional.empty();
         }
     }

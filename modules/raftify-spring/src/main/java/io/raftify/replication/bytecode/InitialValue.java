@@ -116,7 +116,7 @@ public enum InitialValue {
     private static Set<MethodNode> runByConstructors(Class<?> type, boolean withParameters) {
         List<ClassNode> levels = Classes.hierarchy(type)
                 .takeWhile(level -> !level.getName().startsWith("java."))
-                .map(ClassFiles::withoutLines)
+                .map(ClassFileReader::withoutLines)
                 .toList();
         String constructor = withParameters ? CONSTRUCTOR : CONSTRUCTOR + "()V";
         Stream<MethodNode> roots = levels.stream().limit(1).flatMap(own -> Instructions.methods(own, constructor));

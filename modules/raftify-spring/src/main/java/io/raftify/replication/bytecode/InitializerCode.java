@@ -69,7 +69,7 @@ final class InitializerCode {
     }
 
     ClassNode classOf(String name) {
-        return classes.computeIfAbsent(name, unused -> ClassFiles.withoutLines(name, type));
+        return classes.computeIfAbsent(name, unused -> ClassFileReader.withoutLines(name, type));
     }
 
     void add(List<AbstractInsnNode> instructions) {
@@ -118,9 +118,9 @@ final class InitializerCode {
 
     private boolean mayDiffer(String call) {
         return certainOnly
-                ? Cause.isClockOrChance(call)
+                ? NondeterministicCalls.isClockOrChance(call)
                 : STATEFUL.matcher(call).lookingAt()
-                        || Stream.of(Cause.values()).anyMatch(cause -> cause.has(call));
+                        || Stream.of(NondeterministicCalls.values()).anyMatch(calls -> calls.isWellKnown(call));
     }
 
     private void read(FieldInsnNode field) {

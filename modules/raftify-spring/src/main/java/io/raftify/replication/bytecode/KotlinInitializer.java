@@ -83,9 +83,11 @@ public final class KotlinInitializer {
 
     /** Whether the class file marks the field as never null, as Kotlin does for a property that is not private. */
     public static boolean isMarkedNotNull(Field field) {
-        return ClassFiles.withoutLines(field.getDeclaringClass()).fields.stream()
+        return ClassFileReader.withoutLines(field.getDeclaringClass()).fields.stream()
                 .anyMatch(each -> each.name.equals(field.getName())
-                        && BeanClasses.isAnnotated(each.invisibleAnnotations, "Lorg/jetbrains/annotations/NotNull;"));
+                        && each.invisibleAnnotations != null
+                        && each.invisibleAnnotations.stream()
+                                .anyMatch(annotation -> annotation.desc.equals("Lorg/jetbrains/annotations/NotNull;")));
     }
 
     /** Whether the property is a constructor parameter without a default. */

@@ -103,6 +103,6 @@ final class LoggedValues {
 
     private boolean argumentIsOnlyLogged(Code method, int argument) {
         return !followed.add(List.of(method, argument))
-                || method.acceptsAllUses(Code.argument(argument), this::isHarmless);
+                || method.acceptsAllUses(ValueSources.argument(argument), this::isHarmless);
     }
 }

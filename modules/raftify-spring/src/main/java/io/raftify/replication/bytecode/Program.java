@@ -235,7 +235,7 @@ final class Program {
     private boolean isThis(Site site) {
         return classes.isOwn(site.code())
                 && !site.code().isStatic()
-                && Code.argument(0).test(site.instruction());
+                && ValueSources.argument(0).test(site.instruction());
     }
 
     private Stream<SourceValue> before(Site site, Function<Site, @Nullable List<SourceValue>> made) {

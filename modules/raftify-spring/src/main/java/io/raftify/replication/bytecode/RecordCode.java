@@ -4,11 +4,14 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.analysis.Frame;
+import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
-import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,7 @@ public final class RecordCode {
 
     /** False for a handwritten method, and if the class file cannot be read. */
     public static boolean hasGeneratedEquals(Class<?> record) {
-        return ClassFiles.readableMethods(record)
+        return ClassFileReader.readableMethods(record)
                 .filter(method -> method.name.equals("equals"))
                 .flatMap(Instructions::of)
                 .anyMatch(Instructions::isOfGeneratedMethod);
@@ -70,7 +73,7 @@ public final class RecordCode {
                 .map(field -> Type.getDescriptor(field.getType()))
                 .collect(Collectors.joining("", "<init>(", ")V"));
         for (int i = 0; i < fields.size(); i++) {
-            if (!valuesOf(fields.get(i), canonical).allMatch(Code.argument(i + 1))) {
+            if (!valuesOf(fields.get(i), canonical).allMatch(ValueSources.argument(i + 1))) {
                 return fields.get(i).getName();
             }
         }
@@ -79,13 +82,18 @@ public final class RecordCode {
 
     /** The sources of the values that the constructors whose signature begins with this text assign to the field. */
     private static Stream<AbstractInsnNode> valuesOf(Field field, String constructor) {
-        ClassNode owner = ClassFiles.withoutLines(field.getDeclaringClass());
+        ClassNode owner = ClassFileReader.withoutLines(field.getDeclaringClass());
         if (Instructions.methods(owner, constructor).findAny().isEmpty()) {
             throw new UnknownReachException("it has no canonical constructor");
         }
-        return Instructions.methods(owner, constructor)
-                .flatMap(method -> new Code(owner, method, new HashMap<>()).sites().stream())
-                .filter(site -> Instructions.assigns(site.instruction(), field))
-                .flatMap(site -> site.operand(0).insns.stream());
+        return Instructions.methods(owner, constructor).flatMap(method -> valuesOf(field, owner, method));
+    }
+
+    private static Stream<AbstractInsnNode> valuesOf(Field field, ClassNode owner, MethodNode constructor) {
+        Frame<SourceValue>[] frames = ValueSources.framesOf(owner, constructor, argument -> {});
+        return IntStream.range(0, frames.length)
+                .filter(i -> frames[i] != null && Instructions.assigns(constructor.instructions.get(i), field))
+                .mapToObj(i -> frames[i].getStack(frames[i].getStackSize() - 1))
+                .flatMap(value -> value.insns.stream());
     }
 }

@@ -105,7 +105,7 @@ final class Settings {
 
     boolean isFromClockOrChance(Field field) {
         return origins(initialValues(field), true)
-                .anyMatch(site -> site instanceof Call call && Cause.isClockOrChance(call.key()));
+                .anyMatch(site -> site instanceof Call call && NondeterministicCalls.isClockOrChance(call.key()));
     }
 
     /** Whether the code that sets up the field creates a hash table. A copy of {@code Map.of} has another order in every JVM. */
