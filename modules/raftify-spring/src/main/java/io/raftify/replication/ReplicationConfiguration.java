@@ -2,7 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.deploy.Deployments;

@@ -37,7 +37,7 @@ class LayersTests {
             Set.of("stored.index"),
             Set.of("graph", "stored"),
             Set.of("state"),
-            Set.of("upgrade"),
+            Set.of("upgrade", "analysis"),
             Set.of("divergence"),
             Set.of("deploy"),
             Set.of(API),
@@ -168,17 +168,17 @@ class LayersTests {
     }
 
     @Test
-    void onlyBytecodeReadsClassFilesAndItDoesNotUseTheMember() {
+    void onlyBytecodeAndAnalysisReadClassFilesAndTheyDoNotUseTheMember() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(ROOT + ".bytecode")
+                .resideOutsideOfPackages(ROOT + ".bytecode", ROOT + ".analysis")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.raftify.asm..")
                 .check(MODULE);
         noClasses()
                 .that()
-                .resideInAPackage(ROOT + ".bytecode")
+                .resideInAnyPackage(ROOT + ".bytecode", ROOT + ".analysis")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.raftify.node..")

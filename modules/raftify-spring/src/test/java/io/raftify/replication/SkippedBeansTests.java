@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.CommandReach;
-import io.raftify.replication.bytecode.ClassFiles;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.testnode.SingleMemberNode;
 import jakarta.shop.PlatformNamedTill;

@@ -2,8 +2,8 @@ package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.bytecode.CodeFingerprint;
-import io.raftify.replication.bytecode.OwnBeans;
+import io.raftify.replication.analysis.CodeFingerprint;
+import io.raftify.replication.analysis.OwnBeans;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.raftify.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.StreamedState;
-import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.Inspection;
+import io.raftify.replication.analysis.ClassFiles;
+import io.raftify.replication.analysis.Inspection;
 import org.junit.jupiter.api.Test;
 
 class BoxOfficeIsDeterministicTest {

@@ -1,7 +1,7 @@
 package io.raftify.replication.atomic;
 
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.bytecode.ClassFiles;
+import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.ReplicatedBean;
 import java.lang.reflect.Method;

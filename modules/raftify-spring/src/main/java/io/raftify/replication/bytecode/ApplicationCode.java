@@ -90,7 +90,7 @@ public final class ApplicationCode {
     }
 
     /** Judges by the binary or internal name alone, without loading the class. */
-    boolean isLibrary(String name) {
+    public boolean isLibrary(String name) {
         String namespace = namespaceOf(name);
         return !namespace.isEmpty() && !namespaces.contains(namespace);
     }

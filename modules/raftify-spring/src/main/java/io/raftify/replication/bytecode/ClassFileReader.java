@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and parses class files. It keeps nothing. */
 @NullMarked
-final class ClassFileReader {
+public final class ClassFileReader {
 
     private static final int CONSTANT_CLASS = 7;
     private static final int MAJOR_VERSION_OFFSET = 6;
@@ -26,7 +26,7 @@ final class ClassFileReader {
     private ClassFileReader() {}
 
     /** Throws {@link UnknownReachException} if the class has no readable file. */
-    static ClassNode require(String internalName, Supplier<Optional<ClassNode>> reading) {
+    public static ClassNode require(String internalName, Supplier<Optional<ClassNode>> reading) {
         String problem = internalName.replace('/', '.') + " has no readable class file";
         try {
             return reading.get().orElseThrow(() -> new UnknownReachException(problem));
@@ -36,7 +36,7 @@ final class ClassFileReader {
     }
 
     /** The class as the loader of {@code user} finds it, with its line numbers; empty if it has no file. */
-    static Optional<ClassNode> withLines(String internalName, Class<?> user) {
+    public static Optional<ClassNode> withLines(String internalName, Class<?> user) {
         return read(internalName, user, ClassReader.SKIP_FRAMES);
     }
 
@@ -70,7 +70,7 @@ final class ClassFileReader {
     }
 
     /** The file as the module of {@code user} finds it. */
-    static Optional<byte[]> bytes(String internalName, Class<?> user) {
+    public static Optional<byte[]> bytes(String internalName, Class<?> user) {
         return bytes(user.getResourceAsStream("/" + internalName + ".class"));
     }
 
@@ -83,14 +83,14 @@ final class ClassFileReader {
     }
 
     /** The offsets of the entries with this tag in the constant pool. */
-    static IntStream constants(ClassReader file, int tag) {
+    public static IntStream constants(ClassReader file, int tag) {
         return IntStream.range(1, file.getItemCount())
                 .map(file::getItem)
                 .filter(offset -> offset > 0 && file.readByte(offset - 1) == tag);
     }
 
     /** The internal names of the classes in the constant pool. */
-    static Stream<String> classesNamedIn(ClassReader file) {
+    public static Stream<String> classesNamedIn(ClassReader file) {
         char[] buffer = new char[file.getMaxStringLength()];
         return constants(file, CONSTANT_CLASS).mapToObj(offset -> file.readUTF8(offset, buffer));
     }

@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
 
 /** What the analyses ask of loaded classes. It initializes none. Thread-safe. */
 @NullMarked
-final class Classes {
+public final class Classes {
 
     private static final ClassValue<List<Class<?>>> HIERARCHY = new ClassValue<>() {
         @Override
@@ -38,38 +38,38 @@ final class Classes {
     private Classes() {}
 
     /** The class, its superclasses from the nearest up, and then its interfaces. */
-    static Stream<Class<?>> hierarchy(Class<?> type) {
+    public static Stream<Class<?>> hierarchy(Class<?> type) {
         return HIERARCHY.get(type).stream();
     }
 
     /** The {@link #hierarchy} without {@code Object}. */
-    static Stream<Class<?>> withSupertypes(Class<?> type) {
+    public static Stream<Class<?>> withSupertypes(Class<?> type) {
         return hierarchy(type).filter(each -> each != Object.class);
     }
 
     /** The name and the descriptor, which a method shares with those that override it. */
-    static String signature(Method method) {
+    public static String signature(Method method) {
         return method.getName() + Type.getMethodDescriptor(method);
     }
 
     /** The method with this signature that the class itself declares, if there is one. */
-    static Stream<Method> declared(Class<?> type, String signature) {
+    public static Stream<Method> declared(Class<?> type, String signature) {
         return Stream.ofNullable(METHODS.get(type).get(signature));
     }
 
-    static boolean declaresInstanceMethod(Class<?> type, String signature) {
+    public static boolean declaresInstanceMethod(Class<?> type, String signature) {
         return declared(type, signature).anyMatch(method -> !Modifier.isStatic(method.getModifiers()));
     }
 
     /** A generated proxy declares {@code equals} too, which does not count. */
-    static boolean hasEquals(Class<?> type) {
+    public static boolean hasEquals(Class<?> type) {
         return !type.isInterface()
                 && !Proxy.isProxyClass(type)
                 && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class;
     }
 
     /** Takes an internal or a binary name. Throws {@link UnknownReachException} if the loader of {@code from} lacks the class. */
-    static Class<?> load(Class<?> from, String name) {
+    public static Class<?> load(Class<?> from, String name) {
         try {
             return Class.forName(name.replace('/', '.'), false, from.getClassLoader());
         } catch (ClassNotFoundException absent) {
@@ -78,7 +78,7 @@ final class Classes {
     }
 
     /** Empty if the class or one of its supertypes is missing. The application cannot create an object of it either. */
-    static Stream<Class<?>> loadIfPresent(Class<?> from, String name) {
+    public static Stream<Class<?>> loadIfPresent(Class<?> from, String name) {
         try {
             return Stream.of(load(from, name));
         } catch (UnknownReachException | LinkageError absent) {
@@ -87,7 +87,7 @@ final class Classes {
     }
 
     /** For example {@code Map.Entry} for {@code java/util/Map$Entry}. */
-    static String simpleName(String internalName) {
+    public static String simpleName(String internalName) {
         return internalName.substring(internalName.lastIndexOf('/') + 1).replace('$', '.');
     }
 

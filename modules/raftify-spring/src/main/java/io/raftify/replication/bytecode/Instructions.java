@@ -16,28 +16,28 @@ import org.springframework.asm.Type;
 
 /** Recognizes single instructions, for the analyses that do not need to know where values come from. */
 @NullMarked
-final class Instructions {
+public final class Instructions {
 
     private Instructions() {}
 
-    static Stream<AbstractInsnNode> of(MethodNode method) {
+    public static Stream<AbstractInsnNode> of(MethodNode method) {
         return Stream.of(method.instructions.toArray());
     }
 
     /** The methods of the class itself whose name and descriptor begin with this text. */
-    static Stream<MethodNode> methods(ClassNode owner, String beginning) {
+    public static Stream<MethodNode> methods(ClassNode owner, String beginning) {
         return owner.methods.stream().filter(method -> (method.name + method.desc).startsWith(beginning));
     }
 
     /** The method that a call names, or those that a lambda or a method reference names. */
-    static Stream<Handle> targets(AbstractInsnNode instruction) {
+    public static Stream<Handle> targets(AbstractInsnNode instruction) {
         if (instruction instanceof InvokeDynamicInsnNode dynamic) {
             return Stream.of(dynamic.bsmArgs).filter(Handle.class::isInstance).map(Handle.class::cast);
         }
         return instruction instanceof MethodInsnNode call ? Stream.of(target(call)) : Stream.empty();
     }
 
-    static Handle target(MethodInsnNode call) {
+    public static Handle target(MethodInsnNode call) {
         int kind = switch (call.getOpcode()) {
             case Opcodes.INVOKESTATIC -> Opcodes.H_INVOKESTATIC;
             case Opcodes.INVOKESPECIAL -> Opcodes.H_INVOKESPECIAL;
@@ -46,12 +46,12 @@ final class Instructions {
         return new Handle(kind, call.owner, call.name, call.desc, call.itf);
     }
 
-    static boolean isAssignment(AbstractInsnNode instruction) {
+    public static boolean isAssignment(AbstractInsnNode instruction) {
         return instruction.getOpcode() == Opcodes.PUTFIELD || instruction.getOpcode() == Opcodes.PUTSTATIC;
     }
 
     /** Whether the instruction assigns the field, and names the class that declares it. */
-    static boolean assigns(AbstractInsnNode instruction, Field field) {
+    public static boolean assigns(AbstractInsnNode instruction, Field field) {
         return instruction instanceof FieldInsnNode write
                 && isAssignment(write)
                 && write.name.equals(field.getName())

@@ -274,7 +274,7 @@ public final class KotlinInitializer {
                 || (next.getNext() instanceof MethodInsnNode check && check.name.equals("checkNotNullParameter"));
     }
 
-    static @Nullable Object literal(AbstractInsnNode instruction) {
+    public static @Nullable Object literal(AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
         if (instruction instanceof LdcInsnNode load) {
             return load.cst instanceof String || load.cst instanceof Number ? load.cst : null;

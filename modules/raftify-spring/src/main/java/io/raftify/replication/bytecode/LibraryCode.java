@@ -3,7 +3,7 @@ package io.raftify.replication.bytecode;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** The code that a {@link CallGraph} does not read. */
+/** The code that a {@code CallGraph} does not read. */
 @NullMarked
 public final class LibraryCode {
 
@@ -51,7 +51,7 @@ public final class LibraryCode {
     private LibraryCode() {}
 
     /** Includes Kotlin's standard library, whose code is not read although the fields of its objects are. */
-    static boolean isUnread(Class<?> type) {
+    public static boolean isUnread(Class<?> type) {
         return contains(type) || type.getName().startsWith("kotlin.");
     }
 
@@ -60,7 +60,7 @@ public final class LibraryCode {
     }
 
     /** Whether a library method can reach the application only through its receiver and arguments. */
-    static boolean isConfined(Class<?> type, String method) {
+    public static boolean isConfined(Class<?> type, String method) {
         return TRUSTED.matcher(type.getName()).matches()
                 || CONFINED_KOTLIN.matcher(type.getName()).matches()
                 || CONFINED.matcher(type.getName() + "#" + method).matches();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * {@code java/lang/System nanoTime()J}, so it can stand for a package, a class or several methods.
  */
 @NullMarked
-enum NondeterministicCalls {
+public enum NondeterministicCalls {
     CLOCK(
             "java/lang/System (currentTimeMillis|nanoTime)",
             "java/time/\\S+ now",
@@ -126,7 +126,7 @@ enum NondeterministicCalls {
         return Pattern.compile(calls.map("|"::concat).collect(Collectors.joining("", "(?!\\S+Exception )((?!)", ")")));
     }
 
-    static boolean isClockOrChance(String call) {
+    public static boolean isClockOrChance(String call) {
         return CLOCK.isWellKnown(call) || RANDOM.isWellKnown(call) || UUID.isWellKnown(call);
     }
 

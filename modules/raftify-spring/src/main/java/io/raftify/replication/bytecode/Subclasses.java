@@ -98,7 +98,7 @@ public final class Subclasses {
     }
 
     /** The subclasses at all levels. */
-    static Stream<Class<?>> below(Class<?> type) {
+    public static Stream<Class<?>> below(Class<?> type) {
         return of(type).stream().flatMap(child -> Stream.concat(Stream.of(child), below(child)));
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * number that is not in the code.
  */
 @NullMarked
-final class ValueSources extends SourceInterpreter {
+public final class ValueSources extends SourceInterpreter {
 
     private final Consumer<AbstractInsnNode> onArgument;
     private int arguments;
@@ -38,7 +38,7 @@ final class ValueSources extends SourceInterpreter {
      * @param onArgument receives the source of each argument
      * @throws UnknownReachException if the method is malformed
      */
-    static Frame<SourceValue>[] framesOf(ClassNode owner, MethodNode method, Consumer<AbstractInsnNode> onArgument) {
+    public static Frame<SourceValue>[] framesOf(ClassNode owner, MethodNode method, Consumer<AbstractInsnNode> onArgument) {
         try {
             return new Analyzer<>(new ValueSources(onArgument)).analyze(owner.name, method);
         } catch (AnalyzerException malformed) {
@@ -48,7 +48,7 @@ final class ValueSources extends SourceInterpreter {
     }
 
     /** Recognizes the source of an argument. The receiver counts as the first. */
-    static Predicate<AbstractInsnNode> argument(int position) {
+    public static Predicate<AbstractInsnNode> argument(int position) {
         return source -> source instanceof VarInsnNode argument && argument.var == position;
     }
 

@@ -12,22 +12,22 @@ import org.jspecify.annotations.NullMarked;
 
 /** A breadth-first search, which visits each node once. */
 @NullMarked
-final class Walk {
+public final class Walk {
 
     private Walk() {}
 
     /** The roots and all that they lead to, the nearest first. */
-    static <T> Set<T> from(Collection<? extends T> roots, Function<T, Stream<? extends T>> next) {
+    public static <T> Set<T> from(Collection<? extends T> roots, Function<T, Stream<? extends T>> next) {
         return Walk.<T>withPredecessors(roots, next).keySet();
     }
 
     /** The same for streams. */
-    static <T> Stream<T> stream(Stream<T> roots, Function<T, Stream<? extends T>> next) {
+    public static <T> Stream<T> stream(Stream<T> roots, Function<T, Stream<? extends T>> next) {
         return Walk.<T>from(roots.toList(), next).stream();
     }
 
     /** Maps each of those nodes to the one that led to it first, and a root to itself. */
-    static <T> Map<T, T> withPredecessors(Collection<? extends T> roots, Function<T, Stream<? extends T>> next) {
+    public static <T> Map<T, T> withPredecessors(Collection<? extends T> roots, Function<T, Stream<? extends T>> next) {
         Map<T, T> reached = new LinkedHashMap<>();
         roots.forEach(root -> reached.put(root, root));
         Deque<T> pending = new ArrayDeque<>(reached.keySet());

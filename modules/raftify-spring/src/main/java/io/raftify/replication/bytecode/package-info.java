@@ -1,7 +1,6 @@
 /**
- * What the class files of a replicated bean say: calls that would go past its proxy, changes of state outside commands,
- * and what would make a command do different things on different members. {@link
- * io.raftify.replication.bytecode.ApplicationAnalysis} runs the checks; nothing here knows of the log or the cluster.
+ * Reads class files, and answers the questions about one class that reflection cannot answer. Serialization and the startup analysis both
+ * use it.
  */
 @NullMarked
 package io.raftify.replication.bytecode;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.node.RaftException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.bytecode.BuildCode;
+import io.raftify.replication.analysis.BuildCode;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;

@@ -2,7 +2,7 @@ package io.raftify.replication.call;
 
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.bytecode.ArgumentOrder;
+import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.Differences;

@@ -1,7 +1,7 @@
 package io.raftify.replication.codec;
 
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.bytecode.ArgumentOrder;
+import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.types.ValueType;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.HistorySettings;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.KeyOrderCheck;
-import io.raftify.replication.bytecode.CodeFingerprint;
+import io.raftify.replication.analysis.CodeFingerprint;
 import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.deploy.ExposureLimit;

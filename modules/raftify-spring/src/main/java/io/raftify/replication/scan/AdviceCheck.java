@@ -1,10 +1,10 @@
 package io.raftify.replication.scan;
 
 import io.raftify.replication.advice.NestedAdvice;
-import io.raftify.replication.bytecode.Application;
-import io.raftify.replication.bytecode.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.analysis.Application;
+import io.raftify.replication.analysis.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.analysis.Finding;
 import io.raftify.replication.bytecode.ApplicationCode;
-import io.raftify.replication.bytecode.Finding;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Field;

@@ -2,8 +2,8 @@ package io.raftify.replication.scan;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.analysis.BuildCode;
 import io.raftify.replication.bytecode.ApplicationCode;
-import io.raftify.replication.bytecode.BuildCode;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;

@@ -2,11 +2,11 @@ package io.raftify.replication.scan;
 
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.ReplicatedBeanException;
-import io.raftify.replication.bytecode.Application;
-import io.raftify.replication.bytecode.ApplicationAnalysis;
-import io.raftify.replication.bytecode.Finding;
-import io.raftify.replication.bytecode.Inspection;
-import io.raftify.replication.bytecode.Inspection.Refusal;
+import io.raftify.replication.analysis.Application;
+import io.raftify.replication.analysis.ApplicationAnalysis;
+import io.raftify.replication.analysis.Finding;
+import io.raftify.replication.analysis.Inspection;
+import io.raftify.replication.analysis.Inspection.Refusal;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import java.util.Collection;

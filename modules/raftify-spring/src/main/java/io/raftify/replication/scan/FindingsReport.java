@@ -3,7 +3,7 @@ package io.raftify.replication.scan;
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeanException;
-import io.raftify.replication.bytecode.Finding;
+import io.raftify.replication.analysis.Finding;
 import io.raftify.replication.model.CheckedBean;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.raftify.replication.scan;
 
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.replication.advice.CommandAwareAdvisor;
+import io.raftify.replication.analysis.SelfInvocations;
 import io.raftify.replication.bytecode.ApplicationCode;
-import io.raftify.replication.bytecode.SelfInvocations;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -1,8 +1,8 @@
 package io.raftify.replication.scan;
 
 import io.raftify.replication.StreamedState;
-import io.raftify.replication.bytecode.ClassFiles;
-import io.raftify.replication.bytecode.Inspection;
+import io.raftify.replication.analysis.ClassFiles;
+import io.raftify.replication.analysis.Inspection;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Method;

@@ -3,8 +3,8 @@ package io.raftify.replication.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.StoredMap;
+import io.raftify.replication.analysis.CodeFingerprint;
 import io.raftify.replication.bytecode.ClassCode;
-import io.raftify.replication.bytecode.CodeFingerprint;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.SupportedValues;

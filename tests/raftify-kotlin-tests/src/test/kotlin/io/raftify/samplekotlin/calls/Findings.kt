@@ -4,8 +4,8 @@ import io.raftify.replication.DeterminismCheck
 import io.raftify.replication.ReplicatedBeanException
 import io.raftify.replication.ReplicationSettings
 import io.raftify.replication.StreamedState
-import io.raftify.replication.bytecode.ClassFiles
-import io.raftify.replication.bytecode.Inspection
+import io.raftify.replication.analysis.ClassFiles
+import io.raftify.replication.analysis.Inspection
 import java.nio.file.Path
 import java.time.Duration
 import kotlin.io.path.readLines

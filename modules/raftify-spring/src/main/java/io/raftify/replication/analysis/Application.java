@@ -1,0 +1,57 @@
+package io.raftify.replication.analysis;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/** The objects of an application context, as the analysis of its code needs them. */
+@NullMarked
+public interface Application {
+
+    /**
+     * A replicated bean of the application.
+     *
+     * @param target the object behind its proxies
+     * @param state the fields that hold its replicated state
+     */
+    record Bean(Class<?> type, Object target, Set<Method> commands, Set<Method> queries, Set<Field> state) {}
+
+    List<Bean> replicatedBeans();
+
+    default List<Class<?>> replicatedTypes() {
+        return replicatedBeans().stream().<Class<?>>map(Bean::type).toList();
+    }
+
+    /** The existing beans of a type, and the {@link Class} of each one that does not exist yet. */
+    List<Object> beansOf(Class<?> type);
+
+    /** The classes of all beans, and their supertypes. */
+    Set<Class<?>> beanTypes();
+
+    /** The name of the {@code @Bean} method that returned the object; null if there is none. */
+    @Nullable String factoryMethodOf(Object bean);
+
+    /** The {@code @Bean} methods of the context. */
+    List<Method> factoryMethods();
+
+    /** Whether a bean of the type has a concurrency limit, or does not exist yet. */
+    boolean mayHaveLimit(Class<?> type);
+
+    /** Whether every value of the type is deeply immutable. */
+    boolean isImmutable(ResolvableType type);
+
+    /** Whether this member stands by if its build computes another state than the leader's. */
+    boolean hasStandbys();
+
+    /** Whether deserialization sets this field of the class after its constructor has run. */
+    boolean overwrites(Class<?> type, Field field);
+
+    boolean isMock(Object object);
+
+    /** Whether the clock returns the command's time inside a command. */
+    boolean isClusterTime(Object clock);
+}

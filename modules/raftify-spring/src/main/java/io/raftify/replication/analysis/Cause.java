@@ -1,0 +1,261 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.annotation.Deterministic.Kind;
+import io.raftify.replication.bytecode.NondeterministicCalls;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Why something in a replicated bean could make members differ, and what to write instead. */
+enum Cause {
+    CLOCK(
+            Kind.CLOCK,
+            "reads the clock",
+            "each member gets another time, and so does a replay after a restart.",
+            "Take the time from CommandContext.time() or an injected ClusterClock.",
+            NondeterministicCalls.CLOCK),
+    RANDOM(
+            Kind.RANDOM,
+            "draws random numbers",
+            "each member gets other numbers.",
+            "Draw them from CommandContext.random().",
+            NondeterministicCalls.RANDOM),
+    KOTLIN_RANDOM(
+            Kind.RANDOM,
+            "draws random numbers",
+            "each member gets other numbers.",
+            "Use context.random().asKotlinRandom() of a CommandContext as the generator.",
+            NondeterministicCalls.KOTLIN_RANDOM),
+    UUID(
+            Kind.RANDOM,
+            "makes a random id",
+            "each member gets another id.",
+            "Take it from CommandContext.uuid().",
+            NondeterministicCalls.UUID),
+    THREADS(
+            Kind.THREADS,
+            "uses other threads",
+            "their timing differs between members.",
+            "Do the work on the command's own thread, or schedule a @LeaderEffect.",
+            NondeterministicCalls.THREADS),
+    IO(
+            Kind.IO,
+            "does I/O",
+            "every member repeats it, also after a restart, and may get another result.",
+            "To write or send, schedule a @LeaderEffect. To read, do so outside, and store the value with a command of its own.",
+            NondeterministicCalls.IO),
+    EVENT(
+            Kind.EVENTS,
+            "publishes a Spring event",
+            "its listeners run inside the command on every member, and again after a restart.",
+            "Use CommandContext.publish(event), whose listeners can miss events and then get a Resync. For work that must happen, schedule a @LeaderEffect. To change other state, call the listener's method directly.",
+            NondeterministicCalls.EVENT),
+    LOCALE(
+            Kind.ENVIRONMENT,
+            "uses the JVM's default locale or charset",
+            "members may have other defaults.",
+            "Pass a constant, such as Locale.ROOT or StandardCharsets.UTF_8.",
+            NondeterministicCalls.LOCALE),
+    DEFAULT_ZONE(
+            Kind.ENVIRONMENT,
+            "uses the JVM's default time zone",
+            "members may have other defaults.",
+            "Use a constant, such as ZoneOffset.UTC. On a DateFormat, call setTimeZone.",
+            NondeterministicCalls.DEFAULT_ZONE),
+    PROPERTY(
+            Kind.ENVIRONMENT,
+            "reads a property",
+            "its value may differ between members, or after a restart.",
+            "Keep the value in a @ReplicatedState field, and set it with a command of its own.",
+            NondeterministicCalls.PROPERTY),
+    COPIED_SETTING(
+            Kind.ENVIRONMENT,
+            "depends on a property",
+            "its value may differ between members, or after a restart.",
+            "Keep the value in a @ReplicatedState field, and set it with a command of its own. If it never differs, mark the method that copies it @Deterministic(\"why\")."),
+    BUILD_SETTING(
+            Kind.ENVIRONMENT,
+            "reads a property",
+            "a change of it counts as another build, but only after all members have run this code with the same value.",
+            "Give every member the same value, and deploy a change like an edit of the code. Keep reading it in the command, so that"
+                    + " a retry after a change has the same arguments."),
+    MACHINE(
+            Kind.ENVIRONMENT,
+            "asks about its process or machine",
+            "each member gets another answer.",
+            "Use a constant, or store the value with a command of its own.",
+            NondeterministicCalls.MACHINE),
+    THREAD_VALUE(
+            Kind.ENVIRONMENT,
+            "reads a value of the caller's thread",
+            "a command runs on another thread, which lacks that value.",
+            "If every retry has the same value, such as the user's id, pass it as an argument. Keep any other value, such as a trace id, out of the command.",
+            NondeterministicCalls.THREAD_VALUE),
+    CACHE(
+            Kind.ENVIRONMENT,
+            "reads a local cache",
+            "each member has other entries.",
+            "Compute the value in the command, from the replicated state.",
+            NondeterministicCalls.CACHE),
+    IDENTITY(
+            Kind.IDENTITY,
+            "uses the identity of an object",
+            "its hash code is another number in every JVM.",
+            "Use a value of the object instead, such as its id or an enum constant's name.",
+            NondeterministicCalls.IDENTITY),
+    DEFAULT_TEXT(
+            Kind.IDENTITY,
+            "stores the text of an object that has no toString()",
+            "that text contains a number that is another one in every JVM.",
+            "Use a value of the object instead, such as its id."),
+    ORDER(
+            Kind.ORDER,
+            "depends on the order of a hash table",
+            "members can have the same elements in another order.",
+            "Use a LinkedHashMap, TreeMap, LinkedHashSet or TreeSet, or sort first."),
+    ARITHMETIC(
+            Kind.ARITHMETIC,
+            "calls a function whose result depends on the processor",
+            "members on other hardware may get another last digit.",
+            "Use the method of the same name in StrictMath.",
+            NondeterministicCalls.ARITHMETIC),
+    UNREPLICATED_FIELD(
+            Kind.UNREPLICATED,
+            "changes a field that is not replicated",
+            "a restart loses the change.",
+            "Mark {} @ReplicatedState."),
+    UNREPLICATED_OBJECT(
+            Kind.UNREPLICATED,
+            "changes an object that is not replicated",
+            "a restart loses the change.",
+            "Keep that data in a @ReplicatedState field, and change it in a @ReplicatedCommand of its bean."),
+    UNREPLICATED_QUEUE(
+            Kind.UNREPLICATED,
+            "feeds a queue that is not replicated",
+            "a member that loads a snapshot skips the commands before it, so its queue lacks their elements.",
+            "If only commands and queries use {}, keep it in a @ReplicatedState field. If other code consumes it, replace it. "
+                    + Cause.USE_EVENTS),
+    SINK(
+            Kind.UNREPLICATED,
+            "feeds a sink or publisher",
+            "a member that loads a snapshot skips the commands before it, so its subscribers miss their values.",
+            Cause.USE_EVENTS),
+    QUERY_WRITE(
+            Kind.LOCAL_CHANGE,
+            "changes the replicated state in a query",
+            "only the member that answers has the change.",
+            "Change a copy, or make the query a @ReplicatedCommand. If the field only caches a value, mark it @Derived."),
+    QUERY_INPUT(
+            Kind.LOCAL_CHANGE,
+            "changes a field in a query that a command reads",
+            "each member answers other queries, so the command reads other values.",
+            "Let the command compute the value itself."),
+    DERIVED_EMPTY(
+            Kind.DERIVED,
+            "reads a @Derived field without computing it",
+            "the field is empty after a restart.",
+            "Read it through a method that fills it when it is empty."),
+    DERIVED_STALE(
+            Kind.DERIVED,
+            "changes an input of a @Derived field, and does not reset it",
+            "a member that has computed the field keeps the old value.",
+            "Set the field to null or zero here."),
+    REFLECTION(
+            Kind.REFLECTION,
+            "runs code by reflection",
+            "the startup check cannot see what that code does.",
+            "Call the code directly.",
+            NondeterministicCalls.REFLECTION),
+    LOOSE_CONSTANT(
+            Kind.IDENTITY,
+            "uses a constant that loses its identity",
+            "an argument or a restart turns it into a copy that does not equal it.",
+            "Make it a static final field of its own class, or give that class an equals method."),
+    ACCESS_ORDER(
+            Kind.ORDER,
+            "uses a map in the order of access",
+            "a query reorders the map on one member only.",
+            "Use the order of insertion, and let a command remove a key and put it again."),
+    VALUE_IDENTITY(
+            Kind.IDENTITY,
+            "compares a value with ==",
+            "an argument or a restart turns the value into a copy.",
+            "Use equals."),
+    GENERATED(
+            Kind.IO,
+            "calls an interface whose implementation is generated",
+            "such a client or repository usually does I/O, which every member would repeat.",
+            "Call it in a @LeaderEffect. If the command needs its result, call it outside, and store the result with a command of its own."),
+    LOCAL_CHANGE(
+            Kind.LOCAL_CHANGE,
+            "changes the replicated state outside a command",
+            "only this member has the change.",
+            "Mark the method @ReplicatedCommand. If only commands call it, make it private or protected."),
+    LOCAL_READ(
+            Kind.LOCAL_READ,
+            "reads the replicated state outside a command or query",
+            "a caller may see old data or a half-applied command, and a StoredMap throws.",
+            "Mark the method @ReplicatedQuery, or @ReplicatedCommand if it changes the state. If only the bean calls it, make it private or protected."),
+    LOCAL_PROPERTY(
+            Kind.LOCAL_READ,
+            "exposes the replicated state outside a command or query",
+            "a caller may see old data or a half-applied command.",
+            "Declare the property private, or annotate it with @get:ReplicatedQuery."),
+    LAZY(
+            Kind.DERIVED,
+            "caches replicated state in a lazy property",
+            "each member keeps the value of its own first use.",
+            "Replace 'by lazy' with a getter."),
+    DEFAULT_ARGUMENT(
+            Kind.LOCAL_READ,
+            "reads a private property",
+            "callers evaluate a default argument on the bean's proxy, where the property is null or zero.",
+            "Use null as the default, and read the property in the function."),
+    LEAK(
+            Kind.LOCAL_CHANGE,
+            "hands out 'this'",
+            "a command that is called on it skips the bean's proxy, and changes only this member.",
+            "Hand out the proxy instead: inject an ObjectProvider of the bean's type, and call getObject().");
+
+    private static final String USE_EVENTS =
+            "Call CommandContext.publish(event), and pass the event on in an @EventListener. Also listen for Resync, and then reload"
+                    + " with a query. For work that must happen, schedule a @LeaderEffect.";
+
+    private final Kind kind;
+    private final String what;
+    private final String why;
+    private final String remedy;
+    private final List<NondeterministicCalls> calls;
+
+    /** @param remedy may have {@code {}} for the field that the detail begins with, which makes each field a cause of its own */
+    Cause(Kind kind, String what, String why, String remedy, NondeterministicCalls... calls) {
+        this.kind = kind;
+        this.what = what;
+        this.why = why;
+        this.remedy = remedy;
+        this.calls = List.of(calls);
+    }
+
+    /** The causes that list the call, whether it is well known or not. */
+    static Stream<Cause> of(String call) {
+        return Stream.of(values()).filter(cause -> cause.calls.stream().anyMatch(each -> each.contains(call)));
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** Whether it is one of the well-known calls. */
+    boolean has(String call) {
+        return calls.stream().anyMatch(each -> each.isWellKnown(call));
+    }
+
+    /** @param detail the call or field, for example {@code Instant.now()} */
+    Finding.Problem problem(String detail) {
+        return new Finding.Problem(
+                kind,
+                what + " (" + detail + ")",
+                detail,
+                why,
+                remedy.replace("{}", "'" + detail.split(",", 2)[0] + "'"));
+    }
+}

@@ -1,0 +1,69 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.annotation.Deterministic;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Code that could make members differ. */
+@NullMarked
+public record Finding(Place place, Problem problem, Grade grade) {
+
+    /** At which levels of the check a finding fails the start, the most severe first. */
+    public enum Grade {
+        /** A well-known mistake in the bean's own packages or values. It fails with {@code fail} and {@code strict}. */
+        DIRECT,
+        /** It fails only with {@code strict}. */
+        INDIRECT,
+        /** It never fails, because a release has started such code with {@code strict}. Every new or wider check has this grade. */
+        ADVICE,
+        /** Advice in place of a direct finding. Like that finding, it is logged, but not shown in the status. */
+        DIRECT_ADVICE
+    }
+
+    /**
+     * A line of code.
+     *
+     * @param bean the class of a replicated bean that runs it
+     * @param line for example {@code Order.java:42}
+     * @param entry the command or query that runs the method; null if that goes without saying
+     */
+    public record Place(
+            Class<?> bean,
+            String line,
+            String method,
+            @Nullable String entry) {}
+
+    /**
+     * A mistake, wherever it is made.
+     *
+     * @param what the code does, for example {@code reads the clock (Instant.now())}
+     * @param detail the call or field alone, for example {@code Instant.now()}
+     * @param why the consequence, as a sentence that continues after a colon
+     * @param remedy what to change. Problems with the same remedy have the same cause
+     */
+    public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {
+
+        Problem withHint(String hint) {
+            return new Problem(kind, what, detail, why, remedy + " " + hint);
+        }
+    }
+
+    /** The place, the problem, its consequence and its remedy. */
+    public String text() {
+        return headline() + ": " + problem.why + (place.entry != null ? " It runs in " + place.entry + ". " : " ")
+                + problem.remedy;
+    }
+
+    public boolean isDirect() {
+        return grade == Grade.DIRECT;
+    }
+
+    Finding asAdvice() {
+        return new Finding(place, problem, Grade.ADVICE);
+    }
+
+    /** The place and the problem. */
+    public String headline() {
+        return place.line + ", " + place.method + " " + problem.what;
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftify.replication.analysis;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the rules over the code of commands and queries, and grades their findings. */
+@NullMarked
+final class Rules {
+
+    private final Reach commands;
+    private final Settings settings;
+    private final List<Finding> found = new ArrayList<>();
+    private final Findings inCommands;
+    private final InputRule inputs;
+    private final DerivedRule derived;
+
+    Rules(Reach commands, Settings settings) {
+        this.commands = commands;
+        this.settings = settings;
+        this.inCommands = new Findings(commands, found);
+        this.inputs = new InputRule(commands, settings, inCommands);
+        this.derived = new DerivedRule(commands, inCommands);
+    }
+
+    Findings inCommands() {
+        return inCommands;
+    }
+
+    InputRule inputs() {
+        return inputs;
+    }
+
+    DerivedRule derived() {
+        return derived;
+    }
+
+    /** Runs the rules for what commands read and change, and returns their findings. */
+    List<Finding> checkCommands() {
+        found.clear();
+        commands.sites().forEach(inputs::check);
+        DefaultTexts texts = new DefaultTexts(commands);
+        WriteRule writes = new WriteRule(commands, inCommands);
+        commands.sites().forEach(site -> writes.checkInCommand(site, texts));
+        commands.calls().forEach(new SinkRule(commands, inCommands)::check);
+        return needsGrading() ? gradedBy(withoutExtensions().checkCommands()) : List.copyOf(found);
+    }
+
+    /** Runs the rules that also concern queries, and returns their findings. */
+    List<Finding> checkWith(Reach queries) {
+        found.clear();
+        Findings inQueries = new Findings(queries, found);
+        WriteRule writes = new WriteRule(queries, inQueries);
+        queries.sites().forEach(site -> writes.checkInQuery(site, commands));
+        commands.sites().forEach(new ConstantRule(commands, inCommands)::check);
+        queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
+        commands.sites().forEach(site -> derived.check(commands, site, inCommands));
+        queries.sites().forEach(site -> derived.check(queries, site, inQueries));
+        return needsGrading()
+                ? gradedBy(withoutExtensions().checkWith(queries.withoutExtensions()))
+                : List.copyOf(found);
+    }
+
+    private boolean needsGrading() {
+        return commands.isExtended() && found.stream().anyMatch(Rules::isIndirect);
+    }
+
+    private static boolean isIndirect(Finding finding) {
+        return finding.grade() == Finding.Grade.INDIRECT;
+    }
+
+    private Rules withoutExtensions() {
+        return new Rules(commands.withoutExtensions(), settings);
+    }
+
+    /** An indirect finding is advice, unless the rules also make it without their {@linkplain Reach#isExtended extensions}. */
+    private List<Finding> gradedBy(List<Finding> established) {
+        Set<Mistake> known = new HashSet<>(established.stream()
+                .filter(each -> each.isDirect() || isIndirect(each))
+                .map(Mistake::of)
+                .toList());
+        return found.stream()
+                .map(each -> !isIndirect(each) || known.contains(Mistake.of(each)) ? each : each.asAdvice())
+                .toList();
+    }
+
+    /** A finding without its detail, which depends on how far a value was traced. */
+    private record Mistake(Finding.Place place, String why) {
+
+        static Mistake of(Finding finding) {
+            return new Mistake(finding.place(), finding.problem().why());
+        }
+    }
+}

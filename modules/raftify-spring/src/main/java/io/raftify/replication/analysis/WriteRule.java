@@ -1,0 +1,176 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.annotation.Derived;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.analysis.SourceValue;
+import java.lang.reflect.Field;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A command may change only replicated state, and a query nothing that a command depends on. */
+@NullMarked
+record WriteRule(Reach reach, Findings findings) {
+
+    private static final Pattern CHANGES_ARGUMENT =
+            Pattern.compile("java/util/(Collections|Arrays) (addAll|fill|rotate|reverse|shuffle|sort|swap)\\(");
+
+    /** The mutators of well-known libraries, whose code is not read. */
+    private static final Pattern CHANGES_LIBRARY_OBJECT = Pattern.compile(
+            "(com/google/common/(collect/(?!Immutable|Fluent)|util/concurrent/Atomic)|org/apache/commons/(lang3/mutable|collections4)/|it/unimi/|org/eclipse/collections/"
+                    + "|org/json/|\\S+/jackson/databind/node/|org/springframework/util/\\w*Map)\\S* (add|clear|compute|decrement|forcePut|getAnd|increment|insert|merge|put|remove|replace|retain|set|subtract|update)");
+
+    private static final Pattern ADVANCES = Pattern.compile(
+            "(java/util|kotlin/collections)/(\\S*Iterator\\S*|Enumeration|Scanner) (next|previous)(?!Index)");
+
+    private static final Pattern LOOKS_UP =
+            Pattern.compile("java/\\S+(Map|List|ThreadLocal|Reference) (get|computeIfAbsent)");
+
+    private static final Pattern ENQUEUES = Pattern.compile("\\S+(Queue|Deque) (add|offer|push|put)");
+
+    void checkInCommand(Site site, DefaultTexts texts) {
+        Write write = writeAt(site);
+        storedBy(site, write).forEach(value -> texts.check(value, findings));
+        if (write == null) {
+            return;
+        }
+        write.roots().stream()
+                .filter(root -> !isState(root) && !reach.state().isStreamed(root))
+                .findFirst()
+                .ifPresent(root -> {
+                    boolean basic = write.direct()
+                            && (site.opcode() == Opcodes.PUTSTATIC
+                                    || reach.state().isOfABean(root))
+                            && findings.own().isOfBeanWithMarkedState(site);
+                    if (site instanceof Call call && call.is(ENQUEUES)) {
+                        findings.add(Cause.UNREPLICATED_QUEUE, site, write.describe(nameOf(root)), basic);
+                    } else if (site instanceof Call call && SinkRule.emits(call)) {
+                        findings.add(Cause.SINK, site, write.describe(nameOf(root)), basic);
+                    } else if (reach.state().isOfABean(root) && reach.state().isOfABean(site.code())) {
+                        findings.add(Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
+                    } else {
+                        findings.add(Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
+                    }
+                });
+        if (write.captured()) {
+            findings.add(Cause.UNREPLICATED_OBJECT, site, "a variable of a lambda, " + write.how());
+        }
+    }
+
+    /** The values that the instruction puts into the state, or into an object of a class that the state has. */
+    private List<SourceValue> storedBy(Site site, @Nullable Write write) {
+        if (site instanceof Call call) {
+            return write != null && write.roots().stream().anyMatch(this::isState) ? call.passed() : List.of();
+        }
+        Field field = reach.field(site);
+        return site.opcode() == Opcodes.PUTFIELD
+                        && field != null
+                        && reach.state().isStored(field)
+                ? List.of(site.operand(0))
+                : List.of();
+    }
+
+    void checkInQuery(Site site, Reach commands) {
+        Write write = writeAt(site);
+        if (write == null) {
+            return;
+        }
+        Field assigned = reach.field(site);
+        for (Field root : write.roots()) {
+            if (isState(root)) {
+                findings.add(
+                        Cause.QUERY_WRITE, site, write.describe(nameOf(root)), write.direct() && isMadeByABean(site));
+            } else if (root.equals(assigned) && commands.reads(root)) {
+                findings.add(Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
+            }
+        }
+        // Where the trace is lost, as in a callback: an entity that no query creates or receives must be from the
+        // state.
+        if (assigned != null
+                && write.roots().isEmpty()
+                && (reach.state()
+                                .isImplicit(
+                                        assigned.getDeclaringClass(),
+                                        site.code().name())
+                        || (reach.state().isOnlyInState(assigned.getDeclaringClass())
+                                && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())))
+                && site.code().isThis(site.receiver())
+                && !site.code().name().startsWith("set")) {
+            findings.add(Cause.QUERY_WRITE, site, nameOf(assigned));
+        }
+    }
+
+    /** Whether a bean's own method has the instruction, or calls the setter that has it. */
+    private boolean isMadeByABean(Site write) {
+        Code method = write.code();
+        return reach.state().isOfABean(method)
+                || (method.name().startsWith("set")
+                        && reach.callers(method).stream()
+                                .anyMatch(call -> reach.state().isOfABean(call.code())));
+    }
+
+    /** @param direct whether an assignment or a collection's own method changes a part of the root. Only that fails a start with {@code check=fail} */
+    private record Write(Set<Field> roots, boolean captured, boolean direct, String how) {
+
+        String describe(String root) {
+            return root + (how.isEmpty() ? "" : ", " + how);
+        }
+    }
+
+    private @Nullable Write writeAt(Site site) {
+        Field field = reach.field(site);
+        if (field != null && site.isAssignment()) {
+            if (field.isAnnotationPresent(Derived.class)
+                    || field.isSynthetic()
+                    || (site.opcode() == Opcodes.PUTFIELD
+                            && site.code().name().equals("<init>")
+                            && site.code().isThis(site.receiver()))) {
+                return null;
+            }
+            return site.opcode() == Opcodes.PUTSTATIC
+                            || reach.state().isOfABean(field)
+                            || reach.state().contains(field)
+                    ? new Write(Set.of(field), false, true, "")
+                    : into(site.operand(1), "by assigning " + nameOf(field), true);
+        }
+        if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
+            return into(site.operand(2), "by assigning an element", true);
+        }
+        if (site instanceof Call call && call.is(ADVANCES)) {
+            // Only an iterator that is kept in a field outlives the call.
+            Stream<Field> holders = Trace.fields(reach, call.receiver(), lookup -> lookup.is(LOOKS_UP));
+            Set<Field> roots = holders.filter(reach::isLongLived).collect(Collectors.toSet());
+            return new Write(roots, false, false, "by " + call.name() + "()");
+        }
+        if (!(site instanceof Call call)) {
+            return null;
+        }
+        boolean ofCollection = (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
+        return ofCollection || (!call.isStatic() && call.is(CHANGES_LIBRARY_OBJECT)) || call.is(CHANGES_ARGUMENT)
+                ? into(call.arguments().get(0), "by " + call.name() + "()", ofCollection && !call.isLater())
+                : null;
+    }
+
+    private Write into(SourceValue object, String how, boolean direct) {
+        Ownership ownership =
+                new Ownership(reach, object, field -> reach.state().isOfABean(field) || isState(field));
+        Set<Field> roots = new LinkedHashSet<>(ownership.roots());
+        // Coverage tools keep their probes in such a field.
+        roots.removeIf(Field::isSynthetic);
+        return new Write(roots, ownership.isCaptured(), direct && !ownership.isIndirect(), how);
+    }
+
+    private boolean isState(Field field) {
+        return reach.state().contains(field)
+                || reach.objects().valuesOf(field).stream().anyMatch(reach.state()::holds);
+    }
+
+    static String nameOf(Field field) {
+        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+    }
+}
