@@ -6,7 +6,7 @@ import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.replication.BulkImport.Batch;
 import io.raftify.replication.BulkProgress.State;
-import io.raftify.replication.encoding.ValueChecksum;
+import io.raftify.replication.encoding.exact.ValueChecksum;
 import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.stored.ValueSize;
 import java.util.ArrayList;

@@ -33,7 +33,7 @@ import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.divergence.PeerVersions;
-import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.CallerTrace;

@@ -7,7 +7,7 @@ import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.DivergenceWatch;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.events.EventFeed;
 import io.raftify.replication.events.Notices;
 import io.raftify.replication.events.WaitersLifecycle;

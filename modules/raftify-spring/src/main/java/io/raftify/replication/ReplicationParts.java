@@ -38,7 +38,7 @@ import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.divergence.DivergenceWatch;
 import io.raftify.replication.divergence.SharedSettings;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.isolation.StateExits;

@@ -12,7 +12,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.outcome.ExceptionFields;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;

@@ -9,7 +9,7 @@ import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.fuzz.CollidingNames;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.model.Signatures;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;

@@ -21,7 +21,7 @@ import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.FuzzedArgumentsTests.Seat;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.wire.BusinessException;

@@ -3,7 +3,7 @@ package io.raftify.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftify.replication.encoding.ValueChecksum;
+import io.raftify.replication.encoding.exact.ValueChecksum;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -11,7 +11,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.BeanState;
 import io.raftify.replication.state.FieldForm;

@@ -3,8 +3,8 @@ package io.raftify.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftify.replication.encoding.StateSchema;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.StateSchema;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.state.PlainImage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -33,6 +33,10 @@ class LayersTests {
             Set.of("types"),
             Set.of("types.kotlin"),
             Set.of("encoding"),
+            Set.of("encoding.schema"),
+            Set.of("encoding.exact"),
+            Set.of("encoding.format"),
+            Set.of("encoding.change"),
             Set.of("stored.keys"),
             Set.of("stored.index"),
             Set.of("graph", "stored"),
@@ -149,7 +153,7 @@ class LayersTests {
     void valuesAndStateDoNotUseTheApplicationContext() {
         noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + ".encoding", ROOT + ".state")
+                .resideInAnyPackage(ROOT + ".encoding..", ROOT + ".state")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

@@ -7,7 +7,7 @@ import com.google.common.collect.HashMultimap;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.outcome.OutcomeReader;
 import io.raftify.replication.outcome.QueryResults;
 import io.raftify.replication.wire.CommandOutcome;

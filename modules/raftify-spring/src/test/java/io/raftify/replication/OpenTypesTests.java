@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftify.replication.TypePositions.Position;
 import io.raftify.replication.TypePositions.Refused;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.json.JsonResults;
 import io.raftify.replication.outcome.ExceptionFields;
 import io.raftify.replication.support.Compatibility;

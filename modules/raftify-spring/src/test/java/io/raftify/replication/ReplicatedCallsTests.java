@@ -23,7 +23,7 @@ import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.FileNotFoundException;

@@ -16,7 +16,7 @@ import io.raftify.replication.SealedEvolutionTests.Added;
 import io.raftify.replication.SealedEvolutionTests.First;
 import io.raftify.replication.SealedEvolutionTests.Renamed;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shapes;

@@ -10,7 +10,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.wire.BusinessException;

@@ -1,7 +1,7 @@
 package io.raftify.test;
 
-import io.raftify.replication.encoding.ConvertedValues;
-import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;

@@ -1,7 +1,7 @@
 package io.raftify.cli.dump;
 
-import io.raftify.replication.encoding.PlainValues;
-import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.format.PlainValues;
+import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.stored.PlainMap;
 import io.raftify.replication.timers.PlainTimers;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.raftify.cli.dump;
 
-import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.state.PlainImage.Section;
 import io.raftify.replication.stored.PlainMap;
 import io.raftify.replication.timers.PlainTimers;

@@ -13,7 +13,7 @@ import io.raftify.replication.deploy.Deployment;
 import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.encoding.JavaNames;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.Signatures;

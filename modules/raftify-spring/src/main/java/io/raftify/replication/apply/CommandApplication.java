@@ -8,7 +8,7 @@ import io.raftify.replication.apply.CommandReader.Prepared;
 import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.lost.CommandInspection;
 import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.Signatures;

@@ -8,7 +8,7 @@ import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
-import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.observe.CommandWatch;
 import io.raftify.replication.replay.DataLossCheck;

@@ -17,7 +17,7 @@ import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.StoredWriteRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.Signatures;
 import io.raftify.replication.observe.CallerTrace;

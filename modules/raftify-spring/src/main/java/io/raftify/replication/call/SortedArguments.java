@@ -5,7 +5,7 @@ import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.Comparators;
-import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.model.BeanCatalog;
 import java.lang.reflect.Field;
 import java.util.Collection;

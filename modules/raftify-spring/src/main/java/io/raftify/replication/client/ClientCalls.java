@@ -4,7 +4,7 @@ import io.raftify.node.NodeStoppedException;
 import io.raftify.replication.CommandListener;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.observe.CallObserver;

@@ -18,7 +18,7 @@ import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.Signatures;

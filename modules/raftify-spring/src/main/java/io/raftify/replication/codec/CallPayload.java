@@ -1,7 +1,7 @@
 package io.raftify.replication.codec;
 
-import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;

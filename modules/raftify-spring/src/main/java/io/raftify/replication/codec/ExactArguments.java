@@ -2,9 +2,9 @@ package io.raftify.replication.codec;
 
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Type;

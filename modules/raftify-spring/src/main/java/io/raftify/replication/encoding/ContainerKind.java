@@ -215,7 +215,7 @@ public enum ContainerKind {
         return hasOwnFields(container) || evicts(container) || wrapsOrderedMap(container);
     }
 
-    static boolean evicts(Object container) {
+    public static boolean evicts(Object container) {
         return container instanceof LinkedHashMap<?, ?>
                 && !ClassModel.isJdk(Objects.requireNonNull(
                                 ReflectionUtils.findMethod(container.getClass(), "removeEldestEntry", Map.Entry.class))
@@ -223,13 +223,13 @@ public enum ContainerKind {
     }
 
     /** The map itself is hidden, but the set returns the spliterator of its keys. */
-    static boolean wrapsOrderedMap(Object container) {
+    public static boolean wrapsOrderedMap(Object container) {
         return SET_FROM_MAP.isInstance(container)
                 && ((Set<?>) container).spliterator().hasCharacteristics(Spliterator.ORDERED);
     }
 
     /** Whether it extends a complete collection of the JDK by fields, which no kind has. */
-    static boolean hasOwnFields(Object container) {
+    public static boolean hasOwnFields(Object container) {
         Class<?> type = container.getClass();
         return !ClassModel.isJdk(type)
                 && BY_CLASS.keySet().stream().anyMatch(known -> known.isInstance(container))

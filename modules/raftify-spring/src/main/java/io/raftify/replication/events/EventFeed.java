@@ -4,7 +4,7 @@ import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.Changes.Change;
 import io.raftify.client.wire.WatchPosition;
 import io.raftify.client.wire.WatchRequest;
-import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.support.Compatibility;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.raftify.replication.events;
 
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.ValueChecksum;
+import io.raftify.replication.encoding.exact.ValueChecksum;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.bytecode.InitialValue;
-import io.raftify.replication.encoding.ConvertedValues;
-import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.MissingProperties;
-import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.RecordChecks;
+import io.raftify.replication.encoding.format.MissingProperties;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;

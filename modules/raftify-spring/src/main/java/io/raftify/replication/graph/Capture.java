@@ -1,10 +1,10 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.ConvertedValues;
-import io.raftify.replication.encoding.Losses;
-import io.raftify.replication.encoding.StableOrder;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.format.StableOrder;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.types.SealedTypes;
 import java.lang.reflect.Array;

@@ -1,8 +1,8 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.ConstantTags;
-import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.exact.ConstantTags;
+import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SerializedNames;

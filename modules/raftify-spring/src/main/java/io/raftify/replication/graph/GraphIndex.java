@@ -1,9 +1,9 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.PlainValues;
-import io.raftify.replication.encoding.SchemaType;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.format.PlainValues;
+import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.Shape.Kind;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.Comparators;
-import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.Conversions;
-import io.raftify.replication.encoding.ConvertedValues;
 import io.raftify.replication.encoding.Redacted;
-import io.raftify.replication.encoding.Rewrapping;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.UnknownFields;
-import io.raftify.replication.encoding.Wrappers;
+import io.raftify.replication.encoding.change.Conversions;
+import io.raftify.replication.encoding.change.Rewrapping;
+import io.raftify.replication.encoding.exact.ConstantTags;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.format.UnknownFields;
+import io.raftify.replication.encoding.format.Wrappers;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;

@@ -1,7 +1,7 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.ConstantTags;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.graph.Capture.Node;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.graph.Shape.Part;

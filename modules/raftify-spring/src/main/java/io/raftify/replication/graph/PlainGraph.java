@@ -1,7 +1,7 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.PlainValues;
-import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.format.PlainValues;
+import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.GraphIndex.Content;
 import io.raftify.replication.graph.GraphIndex.Form;
 import io.raftify.replication.graph.Shape.Kind;

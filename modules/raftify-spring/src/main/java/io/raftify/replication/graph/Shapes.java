@@ -1,13 +1,13 @@
 package io.raftify.replication.graph;
 
 import io.raftify.internal.FormatFeature;
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.InexactValues;
-import io.raftify.replication.encoding.Locales;
-import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.exact.InexactValues;
+import io.raftify.replication.encoding.exact.Locales;
+import io.raftify.replication.encoding.exact.RecordChecks;
+import io.raftify.replication.encoding.exact.ValueChecks;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.graph.Shape.Primitive;
 import io.raftify.replication.types.TypeFold;

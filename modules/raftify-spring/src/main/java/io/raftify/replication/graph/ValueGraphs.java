@@ -1,11 +1,11 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.Losses;
 import io.raftify.replication.encoding.Redacted;
-import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.ValueChecks;
+import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.types.ClassModel;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;

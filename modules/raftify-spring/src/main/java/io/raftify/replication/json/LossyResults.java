@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.Locales;
+import io.raftify.replication.encoding.exact.Locales;
 import java.lang.reflect.Modifier;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;

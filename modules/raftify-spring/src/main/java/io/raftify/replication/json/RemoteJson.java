@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.ConverterModule;
+import io.raftify.replication.encoding.exact.ConverterModule;
 import io.raftify.replication.support.Compatibility;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.node.RaftException;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ResultForm;

@@ -4,7 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.Losses;
+import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.wire.CommandOutcome;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.raftify.replication.replay;
 
 import io.raftify.replication.HistorySettings;
-import io.raftify.replication.encoding.UnknownFields;
+import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.state.StateImage;
 import io.raftify.replication.state.UnclaimedData;
 import io.raftify.replication.upgrade.AppliedCommands;

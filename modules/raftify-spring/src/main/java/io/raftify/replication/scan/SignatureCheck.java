@@ -5,7 +5,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;

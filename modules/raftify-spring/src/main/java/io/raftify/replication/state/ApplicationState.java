@@ -1,9 +1,9 @@
 package io.raftify.replication.state;
 
 import io.raftify.node.StoredSnapshot;
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.Defaults;
-import io.raftify.replication.encoding.StateSchema;
+import io.raftify.replication.encoding.change.Defaults;
+import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.graph.Shapes;
 import io.raftify.replication.stored.StateAccess;
 import io.raftify.replication.stored.StoredField;

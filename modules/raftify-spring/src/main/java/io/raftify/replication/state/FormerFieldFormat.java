@@ -1,9 +1,9 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.change.Conversions;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.graph.Contents;
 import java.io.IOException;

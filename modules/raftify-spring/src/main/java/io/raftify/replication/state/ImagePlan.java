@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.SchemaType;
-import io.raftify.replication.encoding.StateSchema;
+import io.raftify.replication.encoding.schema.SchemaType;
+import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.SectionType;
 import java.io.IOException;

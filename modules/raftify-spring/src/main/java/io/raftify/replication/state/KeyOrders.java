@@ -1,6 +1,6 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

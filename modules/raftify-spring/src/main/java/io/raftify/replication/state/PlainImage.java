@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.PlainValues;
-import io.raftify.replication.encoding.SchemaType;
+import io.raftify.replication.encoding.format.PlainValues;
+import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.state.ImageFormat.ContentStream;
 import io.raftify.replication.state.ImageFormat.Entry;

@@ -2,9 +2,9 @@ package io.raftify.replication.state;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.StateSchema;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.StateSchema;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.Containers;

@@ -4,7 +4,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphWriter;
 import io.raftify.replication.state.ImageFormat.Content;

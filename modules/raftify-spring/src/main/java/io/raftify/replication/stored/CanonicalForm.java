@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.TypeFold;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of checking or loading a map at startup, which saves the next start from the same snapshot that work.
  *
- * @param skipped see {@link io.raftify.replication.encoding.UnknownFields#skipped()}
+ * @param skipped see {@link io.raftify.replication.encoding.format.UnknownFields#skipped()}
  */
 record LoadNote(String table, Totals totals, long rejected, Map<String, Boolean> skipped) {
 

@@ -2,13 +2,13 @@ package io.raftify.replication.stored;
 
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.Conversions;
-import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.KotlinChanges;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.UnknownFields;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.change.Conversions;
+import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.format.UnknownFields;
+import io.raftify.replication.encoding.schema.KotlinChanges;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.stored.keys.Keys;
 import java.util.Arrays;
 import java.util.Iterator;

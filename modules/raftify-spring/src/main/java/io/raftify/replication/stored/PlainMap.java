@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.PlainValues;
+import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.stored.keys.KeyInput;
 import io.raftify.replication.stored.keys.KeyNames;
 import io.raftify.replication.stored.keys.Keys;

@@ -1,7 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.internal.FormatFeature;
-import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import java.util.HexFormat;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -2,10 +2,10 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.InexactValues;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.Waiver;
+import io.raftify.replication.encoding.exact.InexactValues;
+import io.raftify.replication.encoding.exact.Waiver;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

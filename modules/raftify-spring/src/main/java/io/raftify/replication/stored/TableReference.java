@@ -1,9 +1,9 @@
 package io.raftify.replication.stored;
 
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.Conversions;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.change.Conversions;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.KeyNames;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,7 +1,7 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.ConvertedValues;
-import io.raftify.replication.encoding.Differences;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;

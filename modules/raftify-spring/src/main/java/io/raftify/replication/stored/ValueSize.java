@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;

@@ -1,7 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.bytecode.RecordCode;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.stored.keys.ValueClasses;

@@ -1,7 +1,7 @@
 package io.raftify.replication.upgrade;
 
 import io.raftify.node.RaftNode;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;

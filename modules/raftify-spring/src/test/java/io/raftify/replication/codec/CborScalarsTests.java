@@ -2,7 +2,7 @@ package io.raftify.replication.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.raftify.replication.divergence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.Checkpoint;

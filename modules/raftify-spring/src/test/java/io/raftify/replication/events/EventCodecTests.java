@@ -3,7 +3,7 @@ package io.raftify.replication.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes.Event;
-import io.raftify.replication.encoding.InexactValues;
+import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.support.Compatibility;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;

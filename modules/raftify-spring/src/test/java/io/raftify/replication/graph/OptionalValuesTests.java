@@ -2,7 +2,7 @@ package io.raftify.replication.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.raftify.replication.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.PlainValues;
-import io.raftify.replication.encoding.SchemaType;
-import io.raftify.replication.encoding.StateSchema;
+import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.format.PlainValues;
+import io.raftify.replication.encoding.schema.SchemaType;
+import io.raftify.replication.encoding.schema.StateSchema;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

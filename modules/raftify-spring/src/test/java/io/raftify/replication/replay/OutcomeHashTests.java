@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.outcome.QueryResults;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.HashSet;

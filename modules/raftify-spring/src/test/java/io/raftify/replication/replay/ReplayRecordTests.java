@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import com.google.protobuf.ByteString;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.node.CommittedCommand;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.state.CodeVersion;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.wire.CommandOutcome;

@@ -2,7 +2,7 @@ package io.raftify.replication.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.graph.GraphReader;
 import io.raftify.replication.graph.GraphWriter;
 import io.raftify.replication.graph.Shape;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.core.ResolvableType.forClass;
 
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.Redacted;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;

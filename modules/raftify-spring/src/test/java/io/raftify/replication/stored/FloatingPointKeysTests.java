@@ -3,7 +3,7 @@ package io.raftify.replication.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.core.ResolvableType.forClass;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

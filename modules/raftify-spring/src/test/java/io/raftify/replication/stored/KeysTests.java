@@ -3,8 +3,8 @@ package io.raftify.replication.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftify.replication.encoding.CborFormat;
 import io.raftify.replication.encoding.SupportedValues;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.KeyType;
 import io.raftify.replication.stored.keys.Keys;
 import java.io.ByteArrayInputStream;

@@ -10,7 +10,7 @@ import static org.springframework.core.ResolvableType.forClassWithGenerics;
 import io.raftify.node.StateTables;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.Keys;
 import java.time.Duration;
 import java.time.Instant;

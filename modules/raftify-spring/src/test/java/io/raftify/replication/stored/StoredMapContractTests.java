@@ -9,7 +9,7 @@ import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.MapFeature;
 import io.raftify.node.StateTables;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import static org.springframework.core.ResolvableType.forClass;
 import io.raftify.node.StateTables;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.Keys;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.raftify.replication.state
 
 import io.raftify.replication.types.kotlin.KotlinSchema
-import io.raftify.replication.encoding.StateSchema
-import io.raftify.replication.encoding.ValueChecksum
-import io.raftify.replication.encoding.WrittenForms
+import io.raftify.replication.encoding.schema.StateSchema
+import io.raftify.replication.encoding.exact.ValueChecksum
+import io.raftify.replication.encoding.schema.WrittenForms
 import io.raftify.replication.kotlin.KotlinTypes
 import io.raftify.replication.stored.ValueSize
 import io.raftify.samplekotlin.types.Position

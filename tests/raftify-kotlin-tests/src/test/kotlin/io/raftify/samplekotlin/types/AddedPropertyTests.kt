@@ -3,7 +3,7 @@ package io.raftify.samplekotlin.types
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
-import io.raftify.replication.encoding.CborFormat
+import io.raftify.replication.encoding.format.CborFormat
 import java.time.Instant
 import java.util.UUID
 import kotlin.random.Random

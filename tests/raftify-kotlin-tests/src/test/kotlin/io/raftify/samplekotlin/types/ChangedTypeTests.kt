@@ -4,7 +4,7 @@ import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
 import io.raftify.replication.StoredMap
-import io.raftify.replication.encoding.CborFormat
+import io.raftify.replication.encoding.format.CborFormat
 import java.util.concurrent.TimeUnit
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.minutes

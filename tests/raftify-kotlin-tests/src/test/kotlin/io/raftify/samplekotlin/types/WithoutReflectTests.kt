@@ -1,6 +1,6 @@
 package io.raftify.samplekotlin.types
 
-import io.raftify.replication.encoding.CborFormat
+import io.raftify.replication.encoding.format.CborFormat
 import java.io.File
 import java.net.URLClassLoader
 import java.util.function.Supplier

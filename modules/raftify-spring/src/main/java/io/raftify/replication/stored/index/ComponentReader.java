@@ -1,6 +1,6 @@
 package io.raftify.replication.stored.index;
 
-import io.raftify.replication.encoding.CborFormat;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;

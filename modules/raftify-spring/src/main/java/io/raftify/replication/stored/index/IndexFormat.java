@@ -1,7 +1,7 @@
 package io.raftify.replication.stored.index;
 
-import io.raftify.replication.encoding.CborFormat;
-import io.raftify.replication.encoding.WrittenForms;
+import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.stored.index.IndexComponents.Source;
 import io.raftify.replication.stored.keys.KeyInput;
 import io.raftify.replication.stored.keys.KeyNames;

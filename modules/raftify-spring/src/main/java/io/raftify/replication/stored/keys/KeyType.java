@@ -1,11 +1,11 @@
 package io.raftify.replication.stored.keys;
 
 import io.raftify.replication.bytecode.RecordCode;
-import io.raftify.replication.encoding.ConvertedValues;
-import io.raftify.replication.encoding.Differences;
-import io.raftify.replication.encoding.RecordChecks;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.ValueChecks;
+import io.raftify.replication.encoding.exact.ConvertedValues;
+import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.RecordChecks;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;

@@ -1,7 +1,7 @@
 package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
-import io.raftify.replication.encoding.ConvertedValues;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Constructor;
