@@ -10,12 +10,18 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enforces the package structure that docs/architecture.md describes. */
 @Tag("extended")
@@ -25,6 +31,8 @@ class LayersTests {
     private static final String ROOT = "io.raftify.replication";
     private static final String API = "API";
     private static final String ENTRY_POINTS = "entry points";
+    private static final Path VALUE_SOURCES = Path.of("src/main/java/io/raftify/replication");
+    private static final Pattern NAMED_CLASS = Pattern.compile("\\{@code (\\w+)}");
 
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
@@ -93,6 +101,27 @@ class LayersTests {
                         .filter(LayersTests::isUpwardOrSideways)
                         .map(Dependency::getDescription))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"encoding", "encoding.schema", "encoding.exact", "encoding.format", "encoding.change"})
+    void encodingIsUsedThroughTheClassesThatItsCommentsName(String part) throws IOException {
+        Path comment = VALUE_SOURCES.resolve(part.replace('.', '/')).resolve("package-info.java");
+        List<String> named = NAMED_CLASS
+                .matcher(Files.readString(comment))
+                .results()
+                .map(name -> name.group(1))
+                .toList();
+
+        assertThat(replication()
+                        .filter(type -> !partOf(type).matches("encoding.*|graph"))
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                        .filter(target -> target.getPackageName().equals(ROOT + "." + part))
+                        .map(LayersTests::topLevelName)
+                        .distinct())
+                .isNotEmpty()
+                .isSubsetOf(named);
     }
 
     @Test

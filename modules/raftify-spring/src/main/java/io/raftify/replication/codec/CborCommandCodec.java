@@ -6,7 +6,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Defaults;
-import io.raftify.replication.encoding.change.SameValue;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
@@ -15,7 +15,6 @@ import io.raftify.replication.encoding.exact.ValueChecksum;
 import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.encoding.format.ArgumentBounds;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.StableOrder;
 import io.raftify.replication.encoding.format.StableSets;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.graph.ValueGraphs;
@@ -112,7 +111,7 @@ public final class CborCommandCodec implements CommandCodec {
         method.argumentTypes().forEach(type -> prepare(type, argumentGraphs));
         prepare(method.resultType(), resultGraphs);
         ValueType result = ValueType.of(method.resultType());
-        if (StableOrder.mayApplyTo(result) && !result.isLarge()) {
+        if (StableSets.mayApplyTo(result) && !result.isLarge()) {
             var unusedWriter = stableWriter(method.resultType());
         }
     }
@@ -311,7 +310,7 @@ public final class CborCommandCodec implements CommandCodec {
             return payload;
         }
         Values type = values(method.resultType());
-        return StableOrder.mayApplyTo(type.model()) && type.hasTree(result)
+        return StableSets.mayApplyTo(type.model()) && type.hasTree(result)
                 ? StableSets.write(stableWriter(method.resultType()), result)
                 : payload;
     }
@@ -472,7 +471,7 @@ public final class CborCommandCodec implements CommandCodec {
         checkTags("The result", method, payload);
         try {
             ResolvableType declared = ResolvableType.forType(type);
-            return SameValue.read(
+            return TypeChanges.readWhole(
                     strict, payload, form, declared, defaults.computeIfAbsent(type, each -> new Defaults(declared)));
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException(

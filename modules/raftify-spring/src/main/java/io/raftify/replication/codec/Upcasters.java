@@ -9,8 +9,7 @@ import io.raftify.replication.encoding.JavaNames;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Conversions;
-import io.raftify.replication.encoding.change.Rewrapping;
-import io.raftify.replication.encoding.change.SameValue;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.encoding.schema.KotlinChanges;
@@ -178,7 +177,7 @@ public final class Upcasters {
             JsonNode graphs = CallPayload.graphsIn(format, payload);
             List<ValueType> types =
                     method.argumentTypes().stream().map(ValueType::of).toList();
-            return Rewrapping.ofArguments(
+            return TypeChanges.rewrapArguments(
                     format, payload, types, i -> !graphs.path(i).isBinary(), form);
         } catch (RuntimeException unfit) {
             throw new IllegalArgumentException(
@@ -276,7 +275,7 @@ public final class Upcasters {
             @Nullable Object[] arguments = codec.decodeCall(method, payload);
             if (unknown.isEmpty()
                     || (!CallPayload.hasGraphs(format, payload)
-                            && SameValue.holds(
+                            && TypeChanges.isWhole(
                                     format.readTree(payload), format.readTree(codec.encodeCall(method, arguments))))) {
                 return arguments;
             }

@@ -1,6 +1,8 @@
 /**
- * Which types can be written and read back as they are, and the one form in which their values stand in the log, in
- * snapshots and under digests. Every room of replication may see it; it sees none.
+ * What all packages of serialization share. Outcomes store the names of its exceptions, so those cannot move.
+ *
+ * <p>Entry points: {@code UnfitValueException} and {@code Redacted} for failures; {@code Sha256}, {@code HashedOutput} and
+ * {@code TreeHash} for hashes; {@code ContainerKind}, {@code Comparators} and {@code JavaNames} for the types of the JDK.
  */
 @NullMarked
 package io.raftify.replication.encoding;

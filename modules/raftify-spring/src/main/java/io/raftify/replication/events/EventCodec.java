@@ -5,7 +5,7 @@ import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Defaults;
-import io.raftify.replication.encoding.change.SameValue;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
@@ -95,7 +95,7 @@ final class EventCodec {
             CborFormat.check(cbor);
             return event.getForm() == binding.form()
                     ? binding.reader().readValue(cbor)
-                    : SameValue.read(format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
+                    : TypeChanges.readWhole(format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
         } catch (Throwable failure) {
             report(event.getType(), "deserialized", failure, "Deploy the members' version of the class.");
             return null;

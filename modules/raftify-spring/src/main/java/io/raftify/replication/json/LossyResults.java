@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.exact.Locales;
+import io.raftify.replication.encoding.format.JsonForms;
 import java.lang.reflect.Modifier;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class LossyResults extends ValueSerializerModifier {
             log.warn(
                     "Results of remote calls have the offset of a ZonedDateTime but omit its zone. To send it, set spring.jackson.datatype.datetime.write-dates-with-zone-id=true.");
         }
-        return type == Locale.class ? Locales.exactValues(serializer) : serializer;
+        return type == Locale.class ? JsonForms.localeWriter(serializer) : serializer;
     }
 
     @Override
@@ -93,7 +93,7 @@ final class LossyResults extends ValueSerializerModifier {
             BeanDescription.Supplier description,
             ValueSerializer<?> serializer) {
         return type.hasRawClass(Locale.class) && ExactScalars.isJacksons(serializer)
-                ? Locales.portableKeyWriter()
+                ? JsonForms.localeKeyWriter()
                 : serializer;
     }
 }

@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.exact.ConverterModule;
+import io.raftify.replication.encoding.format.JsonForms;
 import io.raftify.replication.support.Compatibility;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;
@@ -34,7 +34,7 @@ public final class RemoteJson {
                         AnnotationIntrospector.pair(builder.annotationIntrospector(), new FieldAccess(plain)))
                 .addModule(new SimpleModule("raftify-remote").setSerializerModifier(new LossyResults()))
                 .addModule(new SimpleModule("raftify-sealed").setDeserializerModifier(new SealedArguments()))
-                .addModule(new ConverterModule(false, (type, writing) -> !hasOwnForm(plain, type, writing)));
+                .addModule(JsonForms.converters((type, writing) -> !hasOwnForm(plain, type, writing)));
         if (compatibility.isPreview3()) {
             return builder.build();
         }

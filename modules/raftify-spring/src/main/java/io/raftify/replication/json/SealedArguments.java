@@ -1,6 +1,6 @@
 package io.raftify.replication.json;
 
-import io.raftify.replication.encoding.JacksonTypes;
+import io.raftify.replication.encoding.format.JsonForms;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.SealedTypes.Subtype;
 import java.util.List;
@@ -48,7 +48,7 @@ final class SealedArguments extends ValueDeserializerModifier {
 
         Reader(JavaType sealed) {
             this.sealed = sealed;
-            this.subtypes = JsonResults.byName(SealedTypes.subtypesOf(JacksonTypes.resolvable(sealed)));
+            this.subtypes = JsonResults.byName(SealedTypes.subtypesOf(JsonForms.springType(sealed)));
         }
 
         /** For a property with its own {@code @JsonTypeInfo}. */
@@ -132,7 +132,7 @@ final class SealedArguments extends ValueDeserializerModifier {
 
         private static @Nullable Object read(Subtype subtype, JsonParser in, DeserializationContext context) {
             return context.findContextualValueDeserializer(
-                            JacksonTypes.of(subtype.type(), context.getTypeFactory()), null)
+                            JsonForms.jacksonType(subtype.type(), context.getTypeFactory()), null)
                     .deserialize(in, context);
         }
 

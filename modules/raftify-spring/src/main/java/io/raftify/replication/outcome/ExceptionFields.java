@@ -9,8 +9,6 @@ import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.MissingProperties;
-import io.raftify.replication.encoding.format.StableOrder;
 import io.raftify.replication.encoding.format.StableSets;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
@@ -171,7 +169,7 @@ public final class ExceptionFields {
                 byte[] value = (exact ? ConstantTags.tagging(FORMAT.writer(type)) : FORMAT.writer(type))
                         .writeValueAsBytes(given);
                 ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value, exact);
-                if (StableOrder.mayApplyTo(ValueType.of(type))) {
+                if (StableSets.mayApplyTo(ValueType.of(type))) {
                     ObjectWriter stable = WITH_STABLE_SETS.get().writer(type);
                     value = StableSets.write(exact ? ConstantTags.tagging(stable) : stable, given);
                 }
@@ -260,19 +258,19 @@ public final class ExceptionFields {
         try {
             for (int i = 0; i < values.length; i++) {
                 Field field = fields.get(i);
-                values[i] = written.contains(field.getName()) ? field.get(into) : MissingProperties.MISSING;
-                if (values[i] == MissingProperties.MISSING
+                values[i] = written.contains(field.getName()) ? field.get(into) : Defaults.MISSING;
+                if (values[i] == Defaults.MISSING
                         && (!KotlinTypes.isKotlin(field.getDeclaringClass())
                                 || (field.getType().isPrimitive() && !Defaults.hasKotlinDefault(type, field)))) {
                     return false;
                 }
             }
-            new MissingProperties(type, fields, false).complete(values);
+            Defaults.complete(type, fields, values);
             for (int i = 0; i < values.length; i++) {
                 Field field = fields.get(i);
                 field.set(
                         into,
-                        values[i] != MissingProperties.MISSING
+                        values[i] != Defaults.MISSING
                                 ? values[i]
                                 : field.get(ReflectionUtils.accessibleConstructor(type)
                                         .newInstance()));

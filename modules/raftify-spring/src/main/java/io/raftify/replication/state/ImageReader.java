@@ -5,8 +5,8 @@ import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.format.UnknownFields;
-import io.raftify.replication.encoding.format.Wrappers;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.encoding.schema.StateSchema;
@@ -191,7 +191,7 @@ final class ImageReader implements GraphReader.Roots {
             // In a row, a map with one entry looks like a wrapper, and would lose its key.
             for (SchemaType.Change change : plan.changes(section, field)) {
                 if (change.was().isMap()
-                        && (Wrappers.isPlain(change.now())
+                        && (TypeChanges.isPlain(change.now())
                                 || KotlinTypes.isValueClass(change.now().raw()))) {
                     throw new UnfitValueException("a map cannot be read as " + change.now());
                 }

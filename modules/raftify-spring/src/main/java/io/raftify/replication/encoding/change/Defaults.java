@@ -2,6 +2,7 @@ package io.raftify.replication.encoding.change;
 
 import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.bytecode.KotlinInitializer;
+import io.raftify.replication.encoding.format.MissingProperties;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
@@ -27,6 +29,9 @@ import org.springframework.core.ResolvableType;
  */
 @NullMarked
 public final class Defaults {
+
+    /** Stands for a value that was not stored. */
+    public static final Object MISSING = MissingProperties.MISSING;
 
     private static final ClassValue<List<String>> REPLACED = new ClassValue<>() {
         @Override
@@ -95,6 +100,11 @@ public final class Defaults {
                     }
                 });
         return !found.isEmpty() && !found.contains(false);
+    }
+
+    /** Replaces the {@link #MISSING} values of an existing object's Kotlin properties. See {@link MissingProperties#complete}. */
+    public static void complete(Class<?> type, List<Field> fields, @Nullable Object[] values) {
+        new MissingProperties(type, fields, false).complete(values);
     }
 
     /** False for a constructor parameter without a default, although a primitive one can be restored as zero. */

@@ -94,6 +94,16 @@ public final class ValueChecks {
         }
     }
 
+    /** Rejects a record whose constructor changes its own output. See {@link RecordChecks#beforeWriting}. */
+    public static void beforeWriting(@Nullable Object value) {
+        RecordChecks.beforeWriting(value);
+    }
+
+    /** Rejects a record that does not hold its stored components. See {@link RecordChecks#afterReading}. */
+    public static void afterReading(Object record, @Nullable Object[] stored) {
+        RecordChecks.afterReading(record, stored);
+    }
+
     /** Lack of memory or of a class says nothing about the value, and must not become a command's outcome. */
     public static void rethrowIfOfThisMember(Throwable failure) {
         if (isOfThisMember(failure)) {

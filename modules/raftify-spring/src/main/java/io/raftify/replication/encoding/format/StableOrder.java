@@ -68,7 +68,7 @@ public final class StableOrder {
     private StableOrder() {}
 
     /** Whether a value of this type can have a set in it. */
-    public static boolean mayApplyTo(ValueType type) {
+    static boolean mayApplyTo(ValueType type) {
         return CAN_HOLD_SET.apply(type);
     }
 

@@ -2,6 +2,7 @@ package io.raftify.replication.encoding.format;
 
 import io.raftify.replication.encoding.TreeHash;
 import io.raftify.replication.types.Converter;
+import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +31,11 @@ import tools.jackson.databind.type.CollectionType;
 public final class StableSets {
 
     private StableSets() {}
+
+    /** Whether a value of this type can have a set in it. */
+    public static boolean mayApplyTo(ValueType type) {
+        return StableOrder.mayApplyTo(type);
+    }
 
     /** Serializes a value with a writer of {@link CborFormat#withStableSets}. */
     public static byte[] write(ObjectWriter writer, @Nullable Object value) {

@@ -4,7 +4,6 @@ import io.raftify.replication.bytecode.RecordCode;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.exact.Differences;
-import io.raftify.replication.encoding.exact.RecordChecks;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.Converter;
@@ -195,7 +194,7 @@ public final class KeyType {
      */
     public void check(@Nullable Object key) {
         if ((constructor != null || converted) && key != null) {
-            RecordChecks.beforeWriting(key);
+            ValueChecks.beforeWriting(key);
             checkEqualsOf(key);
         }
     }
@@ -228,10 +227,10 @@ public final class KeyType {
         }
     }
 
-    /** What {@link RecordChecks} does for a record. */
+    /** What {@link ValueChecks#beforeWriting} does for a record. */
     private void checkConstructorOf(Object key) {
         List<@Nullable Object> values = Keys.valuesOf(key);
-        RecordChecks.beforeWriting(values.toArray());
+        ValueChecks.beforeWriting(values.toArray());
         Object again = KeyEquality.sample(raw, values);
         if (again == null || Differences.between(key, again) != null) {
             ValueChecks.reject("the constructor of " + raw.getName() + (again == null ? " rejects" : " changes")
@@ -280,7 +279,7 @@ public final class KeyType {
         }
         Object key = Keys.create(Objects.requireNonNull(constructor), values);
         if (raw.isRecord()) {
-            RecordChecks.afterReading(key, values.toArray());
+            ValueChecks.afterReading(key, values.toArray());
         }
         Throwable rejection = ValueClassInits.rejection(key);
         if (rejection != null) {
