@@ -91,7 +91,7 @@ final class ExactArguments {
                             : argument + " cannot be encoded";
                     throw new IllegalArgumentException(
                             failure + obstacle, asTree != null ? asTree.getCause() : noGraph);
-                } else if (change != null && !Losses.isAccepted(change, compatibility)) {
+                } else if (change != null && !(compatibility.isPreview4() && Losses.isOfTransientFields(change))) {
                     throw new IllegalArgumentException(
                             argument + " would not arrive as it is: " + change + obstacle,
                             new UnfitValueException(change));

@@ -63,7 +63,7 @@ final class EventCodec {
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
                 String lost = losses.forAnyReceiver();
-                String fatal = Losses.isAccepted(lost, compatibility) ? null : losses.missingContent();
+                String fatal = compatibility.isPreview4() && Losses.isOfTransientFields(lost) ? null : losses.missingContent();
                 if (fatal == null && lost != null) {
                     inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }

@@ -5,6 +5,7 @@ import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
@@ -118,7 +119,7 @@ public final class JsonArguments {
                 if (parser.nextToken() == JsonToken.END_ARRAY) {
                     throw refused(reading + " of " + called + " is missing.");
                 }
-                Type type = Declarations.resolve(parameters[i].getParameterizedType(), beanClass);
+                Type type = TypeVariables.resolve(parameters[i].getParameterizedType(), beanClass);
                 read[i] = reader.forType(json.constructType(type))
                         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                         .readValue(parser);

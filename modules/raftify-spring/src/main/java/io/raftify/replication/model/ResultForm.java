@@ -2,6 +2,7 @@ package io.raftify.replication.model;
 
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public record ResultForm(
     /** The form of a method's result. */
     public static ResultForm of(Method method, Class<?> beanClass) {
         String words = beanClass.getSimpleName() + "." + Declarations.describe(method);
-        Type declared = Declarations.resolve(SuspendFunctions.resultType(method), beanClass);
+        Type declared = TypeVariables.resolve(SuspendFunctions.resultType(method), beanClass);
         if (SuspendFunctions.isSuspending(method)) {
             ReactiveResult mono = SuspendFunctions.isSupported() ? ReactiveResult.ofMono() : null;
             return new ResultForm(words, declared, mono != null, mono, method);

@@ -5,6 +5,7 @@ import io.raftify.annotation.IdempotencyKey;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
@@ -44,7 +45,7 @@ public final class Signatures {
             if (keys.contains(i)) {
                 key = arguments.size();
             }
-            arguments.add(Declarations.resolve(types[i], beanClass));
+            arguments.add(TypeVariables.resolve(types[i], beanClass));
         }
         Type result = ResultForm.of(method, beanClass).valueType();
         return new ReplicatedMethod(

@@ -42,7 +42,7 @@ public final class QueryResults {
         }
         if (!check.problem().isEmpty()
                 && check.graph().isEmpty()
-                && !Losses.isAccepted(check.problem(), compatibility)) {
+                && !(compatibility.isPreview4() && Losses.isOfTransientFields(check.problem()))) {
             throw new IllegalArgumentException(check.problem());
         }
         return check.addTo(outcome).setValue(UnsafeByteOperations.unsafeWrap(bytes));

@@ -16,7 +16,7 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
-import io.raftify.replication.support.Declarations;
+import io.raftify.replication.types.TypeVariables;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.kotlin.KotlinSchema;
 import java.lang.reflect.Field;
@@ -63,7 +63,7 @@ final class StateField {
         field.setAccessible(true);
         Object found = get();
         ResolvableType declared =
-                ResolvableType.forType(Declarations.resolve(field.getGenericType(), target.getClass()));
+                ResolvableType.forType(TypeVariables.resolve(field.getGenericType(), target.getClass()));
         boolean isStored = found instanceof RangeMap<?, ?> && Map.class.isAssignableFrom(declared.toClass());
         // Images describe a stored map as a plain one, so that a field can change between the two.
         this.type = isStored

@@ -1,7 +1,6 @@
 package io.raftify.replication.stored;
 
 import io.raftify.internal.FormatFeature;
-import io.raftify.replication.support.Compatibility;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,12 +173,11 @@ public final class WriteBudget implements AutoCloseable {
         exceeded = true;
         if (consequence == Consequence.WARNING) {
             log.warn(
-                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} From format level 3, which 'raftify upgrade' enables, such a command is rejected. The setting {} exempts it only from level 4.",
+                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} From format level 3, which 'raftify upgrade' enables, such a command is rejected. The setting raftify.compatibility=preview-3 exempts it only from level 4.",
                     command,
                     field,
                     cause,
-                    action,
-                    Compatibility.AS_PREVIEW_3);
+                    action);
             return;
         }
         String state = consequence == Consequence.ROLLBACK

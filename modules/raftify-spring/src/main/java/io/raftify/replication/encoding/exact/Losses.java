@@ -2,7 +2,6 @@ package io.raftify.replication.encoding.exact;
 
 import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.FinalFields;
@@ -207,12 +206,9 @@ public final class Losses {
         return content;
     }
 
-    /**
-     * Whether a clause of {@link #missingContent} is only a reason to warn. Up to preview 4, an object may arrive without its transient
-     * fields, and a correct program may not need them. An object that would arrive empty is never accepted.
-     */
-    public static boolean isAccepted(@Nullable String clause, Compatibility compatibility) {
-        return compatibility.isPreview4() && clause != null && clause.endsWith(OR_NOT_NEEDED);
+    /** Whether a clause of {@link #missingContent} is about an object that also has fields which do arrive. */
+    public static boolean isOfTransientFields(@Nullable String clause) {
+        return clause != null && clause.endsWith(OR_NOT_NEEDED);
     }
 
     /** An identity or an order that the copy lacks, which matters only to some commands. */
