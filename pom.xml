@@ -26,6 +26,7 @@
     <module>modules/raftify-client</module>
     <module>modules/raftify-rocksdb</module>
     <module>modules/raftify-lmdb</module>
+    <module>modules/raftify-state</module>
     <module>modules/raftify-spring</module>
     <module>raftify-autoconfigure</module>
     <module>modules/raftify-test</module>
@@ -150,6 +151,17 @@
         <groupId>io.raftify</groupId>
         <artifactId>raftify-client</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-state</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
+        <artifactId>raftify-state</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.raftify</groupId>

@@ -16,6 +16,11 @@
     <dependencies>
       <dependency>
         <groupId>io.raftify</groupId>
+        <artifactId>raftify-state</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftify</groupId>
         <artifactId>raftify-spring</artifactId>
         <version>${project.version}</version>
       </dependency>

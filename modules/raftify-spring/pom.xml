@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.raftify</groupId>
+      <artifactId>raftify-state</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
       <artifactId>raftify-asm</artifactId>
     </dependency>
     <dependency>
@@ -80,6 +84,12 @@
     <dependency>
       <groupId>io.raftify</groupId>
       <artifactId>raftify-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-state</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

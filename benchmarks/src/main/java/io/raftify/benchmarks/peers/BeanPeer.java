@@ -44,7 +44,7 @@ final class BeanPeer implements Peer {
         }
         return Stream.concat(
                         own.filter(entry -> !isModule(entry, "")),
-                        baseline.classPath("jraft", "core", "client", "lmdb", "spring", "autoconfigure"))
+                        baseline.classPath("jraft", "core", "client", "lmdb", "state", "spring", "autoconfigure"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 

@@ -10,7 +10,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.raftify.convert.ValueConverter;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,13 +33,13 @@ class LayersTests {
     private static final String ROOT = "io.raftify.replication";
     private static final String API = "API";
     private static final String ENTRY_POINTS = "entry points";
-    private static final Path VALUE_SOURCES = Path.of("src/main/java/io/raftify/replication");
+    private static final Path VALUE_SOURCES = Path.of("../raftify-state/src/main/java/io/raftify/replication");
     private static final Pattern NAMED_CLASS = Pattern.compile("\\{@code (\\w+)}");
 
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("kotlin"),
-            Set.of("support", "wire", "bytecode", "agreement"),
+            Set.of("bytecode"),
             Set.of("types"),
             Set.of("types.kotlin"),
             Set.of("encoding"),
@@ -49,7 +51,8 @@ class LayersTests {
             Set.of("stored.index"),
             Set.of("graph", "stored"),
             Set.of("state"),
-            Set.of("upgrade", "analysis"),
+            Set.of("support", "wire", "analysis", "agreement"),
+            Set.of("upgrade"),
             Set.of("divergence"),
             Set.of("deploy"),
             Set.of(API),
@@ -83,9 +86,8 @@ class LayersTests {
             "ShutdownSnapshot",
             "StreamedCallsFactory");
 
-    private static final JavaClasses MODULE = new ClassFileImporter()
-            .importUrl(
-                    ReplicatedBeans.class.getProtectionDomain().getCodeSource().getLocation());
+    private static final JavaClasses MODULES =
+            new ClassFileImporter().importUrls(List.of(locationOf(ReplicatedBeans.class), locationOf(ValueConverter.class)));
 
     @Test
     void everyPackageHasALayer() {
@@ -144,7 +146,7 @@ class LayersTests {
                 })
                 .should()
                 .beFreeOfCycles()
-                .check(MODULE);
+                .check(MODULES);
     }
 
     @Test
@@ -157,7 +159,7 @@ class LayersTests {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
-                .check(MODULE);
+                .check(MODULES);
     }
 
     @Test
@@ -174,8 +176,8 @@ class LayersTests {
                         "io.raftify.member..",
                         "io.raftify.storage..",
                         "io.raftify.transport..")
-                .check(MODULE);
-        slices().matching("io.raftify.(*)..").should().beFreeOfCycles().check(MODULE);
+                .check(MODULES);
+        slices().matching("io.raftify.(*)..").should().beFreeOfCycles().check(MODULES);
     }
 
     @Test
@@ -187,7 +189,7 @@ class LayersTests {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "org.springframework.aop..", "org.springframework.beans..", "org.springframework.context..")
-                .check(MODULE);
+                .check(MODULES);
     }
 
     @Test
@@ -197,7 +199,7 @@ class LayersTests {
                 .dependOnClassesThat()
                 .resideInAPackage("org.objectweb.asm..")
                 .because("the application's dependencies choose its version, which may be too old for the JDK")
-                .check(MODULE);
+                .check(MODULES);
     }
 
     @Test
@@ -208,18 +210,22 @@ class LayersTests {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.raftify.asm..")
-                .check(MODULE);
+                .check(MODULES);
         noClasses()
                 .that()
                 .resideInAnyPackage(ROOT + ".bytecode", ROOT + ".analysis")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.raftify.node..")
-                .check(MODULE);
+                .check(MODULES);
+    }
+
+    private static URL locationOf(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource().getLocation();
     }
 
     private static Stream<JavaClass> replication() {
-        return MODULE.stream().filter(type -> type.getPackageName().startsWith(ROOT));
+        return MODULES.stream().filter(type -> type.getPackageName().startsWith(ROOT));
     }
 
     private static boolean isUpwardOrSideways(Dependency dependency) {

@@ -14,7 +14,8 @@ final class UpgradedClassPath {
     /** The dependencies that a module has gained since a release. */
     private static final Map<String, String> GAINED = Map.of(
             "raftify-autoconfigure", "raftify-spring",
-            "raftify-spring", "raftify-asm",
+            "raftify-spring", "raftify-state",
+            "raftify-state", "raftify-asm",
             "raftify-spring-boot-starter", "raftify-lmdb");
 
     private final ReleaseBuild build;

@@ -2,6 +2,7 @@ package io.raftify.replication.lost;
 
 import io.raftify.replication.types.ClassModel;
 import java.lang.StackWalker.StackFrame;
+import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -41,12 +42,16 @@ record Callers(List<StackTraceElement> frames) {
             "kotlin.",
             "kotlinx.");
 
+    /** Those of {@code raftify-spring} and {@code raftify-state}. */
+    private static final List<ProtectionDomain> OWN_JARS =
+            List.of(Callers.class.getProtectionDomain(), ClassModel.class.getProtectionDomain());
+
     private static final ClassValue<Boolean> OF_APPLICATION = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             String name = type.getName();
             boolean own = name.startsWith("io.raftify.")
-                    && type.getProtectionDomain().equals(Callers.class.getProtectionDomain());
+                    && OWN_JARS.contains(type.getProtectionDomain());
             boolean framework =
                     FRAMEWORKS.stream().anyMatch(name::startsWith) && !name.startsWith("org.springframework.samples.");
             return !own && !framework && !ClassModel.isJdk(type) && !SpringProxy.class.isAssignableFrom(type);

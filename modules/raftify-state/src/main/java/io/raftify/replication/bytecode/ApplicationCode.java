@@ -60,7 +60,7 @@ public final class ApplicationCode {
                     .filter(level -> level == bean || !level.getName().startsWith(RAFTIFY))
                     .forEach(level -> {
                         roots.add(ClassCode.vendorOf(level.getName()));
-                        sources.add(Classes.locationOf(level));
+                        sources.addAll(OwnJars.locationsOfBean(level));
                     });
         }
     }

@@ -1,6 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import io.raftify.annotation.CommandContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -37,9 +36,6 @@ public final class Subclasses {
 
     /** Where Maven, Gradle and the IDEs put the classes of tests. */
     private static final Pattern TESTS = Pattern.compile(".*/(test-classes|(classes/\\w+|bin|out)/test(/\\w+)?)/");
-
-    private static final Set<String> RAFTIFY =
-            Set.copyOf(List.of(Classes.locationOf(Subclasses.class), Classes.locationOf(CommandContext.class)));
 
     private static final Map<ClassLoader, Map<String, Subclasses>> BY_PACKAGE = new ConcurrentReferenceHashMap<>();
 
@@ -83,7 +79,7 @@ public final class Subclasses {
     public static boolean isOfApplication(Class<?> type) {
         return !LibraryCode.contains(type)
                 && type.getClassLoader() != null
-                && !(type.getName().startsWith("io.raftify.") && RAFTIFY.contains(Classes.locationOf(type)))
+                && !OwnJars.contains(type)
                 && (!isInJar(type) || new ApplicationCode(List.of()).contains(type));
     }
 
