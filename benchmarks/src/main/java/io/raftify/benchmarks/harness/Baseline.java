@@ -40,7 +40,16 @@ public record Baseline(Path checkout) {
     /** The class path of a member, with this checkout's modules in place of the current ones. */
     public String replaceRaftifyIn(String current) {
         return Stream.concat(
-                        classPath("jraft", "asm", "core", "lmdb", "client", "state", "spring", "autoconfigure", "coordination"),
+                        classPath(
+                                "jraft",
+                                "asm",
+                                "core",
+                                "lmdb",
+                                "client",
+                                "state",
+                                "spring",
+                                "autoconfigure",
+                                "coordination"),
                         Stream.of(current.split(File.pathSeparator, -1))
                                 .filter(entry -> !new File(entry).getName().startsWith("raftify-")))
                 .collect(Collectors.joining(File.pathSeparator));

@@ -86,8 +86,8 @@ class LayersTests {
             "ShutdownSnapshot",
             "StreamedCallsFactory");
 
-    private static final JavaClasses MODULES =
-            new ClassFileImporter().importUrls(List.of(locationOf(ReplicatedBeans.class), locationOf(ValueConverter.class)));
+    private static final JavaClasses MODULES = new ClassFileImporter()
+            .importUrls(List.of(locationOf(ReplicatedBeans.class), locationOf(ValueConverter.class)));
 
     @Test
     void everyPackageHasALayer() {

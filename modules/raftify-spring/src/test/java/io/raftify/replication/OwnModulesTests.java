@@ -30,7 +30,8 @@ class OwnModulesTests {
     @Test
     void beanInAPackageOfRaftifyIsOfTheApplication() {
         assertThat(Subclasses.isOfApplication(Shop.class)).isTrue();
-        assertThat(new ApplicationCode(List.of(Shop.class)).contains(Shop.class)).isTrue();
+        assertThat(new ApplicationCode(List.of(Shop.class)).contains(Shop.class))
+                .isTrue();
     }
 
     @Test

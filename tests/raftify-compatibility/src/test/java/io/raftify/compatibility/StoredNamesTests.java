@@ -112,7 +112,8 @@ class StoredNamesTests {
         Map<String, String> superclasses = new HashMap<>();
         for (Path entry : Jvm.classPath()) {
             if (Jvm.isProduct(entry) && Files.exists(entry)) {
-                for (byte[] bytes : Archives.read(entry, REACHABLE.asMatchPredicate()).values()) {
+                for (byte[] bytes :
+                        Archives.read(entry, REACHABLE.asMatchPredicate()).values()) {
                     ClassReader file = new ClassReader(bytes);
                     superclasses.put(file.getClassName(), file.getSuperName());
                 }

@@ -97,7 +97,8 @@ final class OverwrittenValues {
 
     private boolean followArgument(Code method, int argument, Code origin) {
         return !followed.add(List.of(method, argument, origin))
-                || method.acceptsAllUses(ValueSources.argument(argument), (user, operand) -> isHarmless(user, operand, origin));
+                || method.acceptsAllUses(
+                        ValueSources.argument(argument), (user, operand) -> isHarmless(user, operand, origin));
     }
 
     /** Whether the method runs only on an object that deserialization is constructing, or on one that it then discards. */

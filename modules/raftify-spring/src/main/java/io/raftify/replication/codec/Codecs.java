@@ -159,7 +159,9 @@ public final class Codecs {
 
     /** Whether the caller gets a result although its outcome names this problem. If so, warns. */
     public boolean acceptsResult(ReplicatedMethod method, String problem) {
-        if (compatibility.isPreview4() && Losses.isOfTransientFields(problem) && primary instanceof CborCommandCodec cbor) {
+        if (compatibility.isPreview4()
+                && Losses.isOfTransientFields(problem)
+                && primary instanceof CborCommandCodec cbor) {
             cbor.reportResult(method, problem);
             return true;
         }

@@ -63,7 +63,8 @@ final class EventCodec {
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
                 String lost = losses.forAnyReceiver();
-                String fatal = compatibility.isPreview4() && Losses.isOfTransientFields(lost) ? null : losses.missingContent();
+                String fatal =
+                        compatibility.isPreview4() && Losses.isOfTransientFields(lost) ? null : losses.missingContent();
                 if (fatal == null && lost != null) {
                     inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }
@@ -95,7 +96,8 @@ final class EventCodec {
             CborFormat.check(cbor);
             return event.getForm() == binding.form()
                     ? binding.reader().readValue(cbor)
-                    : TypeChanges.readWhole(format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
+                    : TypeChanges.readWhole(
+                            format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
         } catch (Throwable failure) {
             report(event.getType(), "deserialized", failure, "Deploy the members' version of the class.");
             return null;

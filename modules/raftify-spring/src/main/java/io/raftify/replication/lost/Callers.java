@@ -50,8 +50,7 @@ record Callers(List<StackTraceElement> frames) {
         @Override
         protected Boolean computeValue(Class<?> type) {
             String name = type.getName();
-            boolean own = name.startsWith("io.raftify.")
-                    && OWN_JARS.contains(type.getProtectionDomain());
+            boolean own = name.startsWith("io.raftify.") && OWN_JARS.contains(type.getProtectionDomain());
             boolean framework =
                     FRAMEWORKS.stream().anyMatch(name::startsWith) && !name.startsWith("org.springframework.samples.");
             return !own && !framework && !ClassModel.isJdk(type) && !SpringProxy.class.isAssignableFrom(type);

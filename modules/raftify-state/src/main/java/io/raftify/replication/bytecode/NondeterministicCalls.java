@@ -31,8 +31,7 @@ public enum NondeterministicCalls {
             "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)",
             NondeterministicCalls.FURTHER,
             "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
-    KOTLIN_RANDOM(
-            "kotlin/\\S+ shuffle(?!\\S*/Random;)"),
+    KOTLIN_RANDOM("kotlin/\\S+ shuffle(?!\\S*/Random;)"),
     UUID(
             "java/util/UUID randomUUID",
             "kotlin/uuid/Uuid\\$Companion (random|generateV)",
@@ -94,17 +93,13 @@ public enum NondeterministicCalls {
             "java/lang/Runtime (availableProcessors|\\w+Memory|version)",
             "java/nio/file/Path toAbsolutePath"),
     THREAD_VALUE(
-            NondeterministicCalls.FURTHER,
-            "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
+            NondeterministicCalls.FURTHER, "org/springframework/\\S+ContextHolder (get|current)|org/slf4j/MDC get"),
     CACHE(
             NondeterministicCalls.FURTHER,
             "(org/springframework|com/google/common|com/github/benmanes/caffeine)/cache/\\w*Cache (get|asMap)"),
-    IDENTITY(
-            "java/lang/System identityHashCode",
-            "java/lang/(Object|Enum) hashCode"),
+    IDENTITY("java/lang/System identityHashCode", "java/lang/(Object|Enum) hashCode"),
     ARITHMETIC(
-            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()",
-            "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
+            "java/lang/Math (a?(cos|sin|tan)|cbrt|exp|hypot|log|pow\\()", "kotlin/math/MathKt (a(cos|sin|tan)h|log)"),
     REFLECTION(
             NondeterministicCalls.FURTHER,
             "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call",

@@ -38,7 +38,8 @@ public final class ValueSources extends SourceInterpreter {
      * @param onArgument receives the source of each argument
      * @throws UnknownReachException if the method is malformed
      */
-    public static Frame<SourceValue>[] framesOf(ClassNode owner, MethodNode method, Consumer<AbstractInsnNode> onArgument) {
+    public static Frame<SourceValue>[] framesOf(
+            ClassNode owner, MethodNode method, Consumer<AbstractInsnNode> onArgument) {
         try {
             return new Analyzer<>(new ValueSources(onArgument)).analyze(owner.name, method);
         } catch (AnalyzerException malformed) {

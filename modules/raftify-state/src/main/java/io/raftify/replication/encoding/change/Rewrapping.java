@@ -79,8 +79,7 @@ public final class Rewrapping {
      *
      * @param form the hash of the writer's form; with 0, no argument can lose a wrapper
      */
-    static byte[] ofArguments(
-            CborFormat format, byte[] stored, List<ValueType> types, IntPredicate isTree, long form) {
+    static byte[] ofArguments(CborFormat format, byte[] stored, List<ValueType> types, IntPredicate isTree, long form) {
         try (JsonParser in = format.mapper().createParser(stored)) {
             if (in.nextToken() != JsonToken.START_ARRAY) {
                 return stored;

@@ -111,5 +111,4 @@ final class TypeProblems {
                 || (Subclasses.isInJar(type)
                         && (bean == null || !ClassCode.haveSameVendor(type.getName(), bean.getName())));
     }
-
 }
