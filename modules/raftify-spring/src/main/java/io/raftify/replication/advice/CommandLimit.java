@@ -14,6 +14,9 @@ record CommandLimit(MethodInterceptor limit, BooleanSupplier inCommand) implemen
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
+    /** Spring throws the same exception for a limit of zero as for a reached limit. Only the message tells them apart. */
+    static final String LIMIT_OF_ZERO = "NO_CONCURRENCY";
+
     /** Calls outside commands are wrapped too, because Spring gives a wrapped call other permits than one from the proxy. */
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -36,7 +39,7 @@ record CommandLimit(MethodInterceptor limit, BooleanSupplier inCommand) implemen
 
     /** As with the policy {@code BLOCK}, only a limit of zero or an interruption ends the wait. The watchdog of commands reports a long one. */
     private static boolean isFinal(RejectedExecutionException rejected) {
-        return String.valueOf(rejected.getMessage()).contains("NO_CONCURRENCY")
+        return String.valueOf(rejected.getMessage()).contains(LIMIT_OF_ZERO)
                 || Thread.currentThread().isInterrupted();
     }
 }

@@ -9,6 +9,7 @@ import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.exact.ValueChecksum;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -132,6 +134,11 @@ public final class CborCommandCodec implements CommandCodec {
 
     @Override
     public byte[] encodeCall(ReplicatedMethod method, @Nullable Object[] arguments) {
+        return encodeCall(method, arguments, argument -> {});
+    }
+
+    /** Also reports which argument fails. A subclass of the exception cannot do that, because outcomes store its name. */
+    byte[] encodeCall(ReplicatedMethod method, @Nullable Object[] arguments, IntConsumer onFailure) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(64);
         List<Type> types = method.argumentTypes();
         int argument = 0;
@@ -148,11 +155,13 @@ public final class CborCommandCodec implements CommandCodec {
             }
             generator.writeEndArray();
         } catch (StreamConstraintsException tooDeep) {
+            onFailure.accept(argument);
             throw new IllegalArgumentException(
                     "Argument " + (argument + 1) + " of " + method + " cannot be encoded: more than "
                             + ArgumentBounds.LEVELS + " records and collections are within each other",
                     tooDeep);
         } catch (JacksonException failure) {
+            onFailure.accept(argument);
             throw new IllegalArgumentException(
                     "Argument " + (argument + 1) + " of " + method + " cannot be encoded: " + reason(failure), failure);
         }
@@ -161,6 +170,11 @@ public final class CborCommandCodec implements CommandCodec {
 
     @Override
     public @Nullable Object[] decodeCall(ReplicatedMethod method, byte[] payload) {
+        return decodeCall(method, payload, argument -> {});
+    }
+
+    /** Also reports which argument fails. */
+    @Nullable Object[] decodeCall(ReplicatedMethod method, byte[] payload, IntConsumer onFailure) {
         List<Type> types = method.argumentTypes();
         Object[] scalars = CborScalars.readArray(types, payload);
         if (scalars != null) {
@@ -198,6 +212,7 @@ public final class CborCommandCodec implements CommandCodec {
             throw refused;
         } catch (RuntimeException failure) {
             // Not Jackson's own exception alone: malformed bytes reach states that it calls impossible.
+            onFailure.accept(argument);
             throw new IllegalArgumentException(
                     // This member's log and health show it; the cause, with the value, is for the caller alone.
                     "Argument " + (argument + 1) + " of " + method + " cannot be decoded: " + Redacted.reason(failure),
@@ -232,7 +247,7 @@ public final class CborCommandCodec implements CommandCodec {
             reportResult(method, "it is too large to keep its constants and comparators; " + advice);
         }
         return new ResultCheck(
-                check.problem.isEmpty() || Differences.isOfOrder(check.problem)
+                check.problem.isEmpty() || LossReason.ofStored(check.problem) == LossReason.ORDER
                         ? check.problem
                         : "the objects that the result refers to have " + check.graph.size()
                                 + " bytes, which is too large; " + advice,
@@ -273,10 +288,7 @@ public final class CborCommandCodec implements CommandCodec {
             return ResultCheck.EXACT;
         }
         String problem = losses != null && losses.missingContent() != null ? losses.missingContent() : "";
-        if (losses != null
-                && losses.difference() != null
-                && Differences.isOfOrder(losses.difference())
-                && !Waiver.isActive()) {
+        if (losses != null && losses.difference() != null && losses.has(LossReason.ORDER) && !Waiver.isActive()) {
             problem = losses.difference();
         }
         try {

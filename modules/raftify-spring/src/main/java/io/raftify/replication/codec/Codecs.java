@@ -5,7 +5,7 @@ import io.raftify.replication.BulkImport;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.exact.Differences;
-import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.support.Compatibility;
@@ -160,12 +160,12 @@ public final class Codecs {
     /** Whether the caller gets a result although its outcome names this problem. If so, warns. */
     public boolean acceptsResult(ReplicatedMethod method, String problem) {
         if (compatibility.isPreview4()
-                && Losses.isOfTransientFields(problem)
+                && LossReason.ofStored(problem) == LossReason.TRANSIENT_FIELDS
                 && primary instanceof CborCommandCodec cbor) {
             cbor.reportResult(method, problem);
             return true;
         }
-        return Differences.isOfOrder(problem) && acceptsLostOrder("The result of the " + method);
+        return LossReason.ofStored(problem) == LossReason.ORDER && acceptsLostOrder("The result of the " + method);
     }
 
     /** Whether a value may arrive in another order. If so, warns once. */

@@ -4,12 +4,14 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +45,10 @@ final class ExactArguments {
     private byte[] encodeEach(
             ReplicatedMethod method, @Nullable Object[] arguments, Codecs.Tolerance tolerance, boolean graphsAllowed) {
         IllegalArgumentException asTree = null;
+        BitSet failed = new BitSet(0);
         try {
-            byte[] payload = codec.encodeCall(method, arguments);
-            if (areExact(method, arguments, codec.decodeCall(method, payload))) {
+            byte[] payload = codec.encodeCall(method, arguments, failed::set);
+            if (areExact(method, arguments, codec.decodeCall(method, payload, failed::set))) {
                 return payload;
             }
         } catch (IllegalArgumentException noTree) {
@@ -85,13 +88,11 @@ final class ExactArguments {
             } catch (UnfitValueException noGraph) {
                 String obstacle = Objects.requireNonNull(noGraph.getMessage());
                 if (losses == null) {
-                    String failure = asTree != null
-                                    && String.valueOf(asTree.getMessage()).startsWith(argument)
-                            ? asTree.getMessage()
-                            : argument + " cannot be encoded";
+                    String failure =
+                            asTree != null && failed.get(i) ? asTree.getMessage() : argument + " cannot be encoded";
                     throw new IllegalArgumentException(
                             failure + obstacle, asTree != null ? asTree.getCause() : noGraph);
-                } else if (change != null && !(compatibility.isPreview4() && Losses.isOfTransientFields(change))) {
+                } else if (change != null && !isAccepted(losses)) {
                     throw new IllegalArgumentException(
                             argument + " would not arrive as it is: " + change + obstacle,
                             new UnfitValueException(change));
@@ -131,6 +132,10 @@ final class ExactArguments {
             reportOmissions(method, i, losses);
         }
         return true;
+    }
+
+    private boolean isAccepted(Losses losses) {
+        return compatibility.isPreview4() && losses.difference() == null && losses.has(LossReason.TRANSIENT_FIELDS);
     }
 
     private boolean isTolerated(

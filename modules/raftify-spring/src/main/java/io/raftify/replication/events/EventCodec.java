@@ -8,7 +8,7 @@ import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.InexactValues;
-import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.schema.WrittenForms;
@@ -63,8 +63,9 @@ final class EventCodec {
             }
             ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
                 String lost = losses.forAnyReceiver();
-                String fatal =
-                        compatibility.isPreview4() && Losses.isOfTransientFields(lost) ? null : losses.missingContent();
+                String fatal = compatibility.isPreview4() && losses.has(LossReason.TRANSIENT_FIELDS)
+                        ? null
+                        : losses.missingContent();
                 if (fatal == null && lost != null) {
                     inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
                 }

@@ -6,7 +6,7 @@ import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.wire.CommandOutcome;
@@ -99,7 +99,7 @@ public final class OutcomeReader {
     }
 
     private Optional<Object> inWrittenOrder(ReplicatedMethod method, CommandOutcome outcome) {
-        return Differences.isOfOrder(outcome.getResultProblem())
+        return LossReason.ofStored(outcome.getResultProblem()) == LossReason.ORDER
                         && codecs.find(outcome.getCodec()) instanceof CborCommandCodec cbor
                         && outcome.getResultForm() == forms.of(method.resultType(), cbor.id())
                 ? cbor.decodeResultInWrittenOrder(method, outcome.getValue().toByteArray())

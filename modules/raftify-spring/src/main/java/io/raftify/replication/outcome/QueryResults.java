@@ -4,7 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
-import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.wire.CommandOutcome;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,8 @@ public final class QueryResults {
         }
         if (!check.problem().isEmpty()
                 && check.graph().isEmpty()
-                && !(compatibility.isPreview4() && Losses.isOfTransientFields(check.problem()))) {
+                && !(compatibility.isPreview4()
+                        && LossReason.ofStored(check.problem()) == LossReason.TRANSIENT_FIELDS)) {
             throw new IllegalArgumentException(check.problem());
         }
         return check.addTo(outcome).setValue(UnsafeByteOperations.unsafeWrap(bytes));

@@ -49,9 +49,7 @@ public final class Differences {
 
     private static final int HASHED_LEVELS = 4;
 
-    /** Stored outcomes contain this text, so it must not change. */
-    private static final String REORDERED =
-            " would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap";
+    private record Difference(LossReason reason, String clause) {}
 
     /** The serialized fields of an application's class. */
     public static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -79,7 +77,8 @@ public final class Differences {
 
     /** The first difference as a clause that names the field and contains no value; null if there is none. */
     public static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
-        return new Differences(false).compare(original, copy, null);
+        Difference first = new Differences(false).compare(original, copy, null);
+        return first == null ? null : first.clause();
     }
 
     /** Also looks for what a tree does not hold. */
@@ -87,7 +86,10 @@ public final class Differences {
         Losses found = new Losses();
         Differences search = new Differences(false);
         search.losses = found;
-        found.difference = search.compare(original, copy, null);
+        Difference first = search.compare(original, copy, null);
+        if (first != null) {
+            found.noteDifference(first.reason(), first.clause());
+        }
         return found;
     }
 
@@ -113,33 +115,28 @@ public final class Differences {
                 && exact.haveSameElements(one, other);
     }
 
-    /** Whether a clause of {@link #between} reports another order. */
-    public static boolean isOfOrder(String difference) {
-        return difference.endsWith(REORDERED);
-    }
-
     /** The clause for a field that its class's constructor changes. */
     static String changedByConstructor(Field field) {
         return "the constructor of " + field.getDeclaringClass().getName() + " changes '" + field.getName()
                 + "' again each time the value is deserialized; move that step to a factory method";
     }
 
-    private @Nullable String compare(@Nullable Object original, @Nullable Object copy, @Nullable Field in) {
+    private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy, @Nullable Field in) {
         if (original == copy || (original == null && isEmptyOptional(copy))) {
             return null;
         }
         if (original == null || copy == null) {
-            return changed(original, in);
+            return other(changed(original, in));
         }
         if (losses != null && matching == 0 && !(original instanceof Record) && Losses.hasIdentity(original)) {
             losses.noteReference(original, in);
         }
         if (isScalar(original)) {
-            return Objects.deepEquals(original, copy) ? null : changed(original, in);
+            return Objects.deepEquals(original, copy) ? null : other(changed(original, in));
         }
         if (ConvertedValues.isConverted(original) && ConvertedValues.isConverted(copy)) {
             matching++;
-            String difference = compare(
+            Difference difference = compare(
                     ConvertedValues.toStored(original.getClass(), original),
                     ConvertedValues.toStored(copy.getClass(), copy),
                     in);
@@ -159,7 +156,7 @@ public final class Differences {
         if (original instanceof Optional<?> one && copy instanceof Optional<?> other) {
             return one.isPresent() == other.isPresent()
                     ? compare(one.orElse(null), other.orElse(null), in)
-                    : describe("an Optional", in) + " that holds an empty optional value would become empty";
+                    : other(describe("an Optional", in) + " that holds an empty optional value would become empty");
         }
         if (original instanceof Object[] one && copy instanceof Object[] other) {
             return compareElements(Arrays.asList(one), Arrays.asList(other), in);
@@ -177,10 +174,10 @@ public final class Differences {
         if (original instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
             return compareEntries(one, other, in);
         }
-        return original.getClass() == copy.getClass() ? compareFields(original, copy) : changed(original, in);
+        return original.getClass() == copy.getClass() ? compareFields(original, copy) : other(changed(original, in));
     }
 
-    private @Nullable String compareFields(Object original, Object copy) {
+    private @Nullable Difference compareFields(Object original, Object copy) {
         boolean mayBeInCycle = !(original instanceof Record);
         if (mayBeInCycle && !enclosing().add(original)) {
             return null;
@@ -188,7 +185,7 @@ public final class Differences {
         if (losses != null && mayBeInCycle) {
             losses.compareObjects(original, copy);
         }
-        String difference = null;
+        Difference difference = null;
         for (Field field : FIELDS.get(original.getClass())) {
             Object before = ReflectionUtils.getField(field, original);
             Object after = ReflectionUtils.getField(field, copy);
@@ -233,12 +230,12 @@ public final class Differences {
         return enclosing;
     }
 
-    private @Nullable String compareElements(Collection<?> original, Collection<?> copy, @Nullable Field in) {
+    private @Nullable Difference compareElements(Collection<?> original, Collection<?> copy, @Nullable Field in) {
         if (original.size() != copy.size()) {
-            return describe("a collection", in) + " would have another number of elements";
+            return other(describe("a collection", in) + " would have another number of elements");
         }
         boolean polled = copy instanceof Queue<?>;
-        String inOrder = compareInOrder(polled ? asPolled(original) : original, polled ? asPolled(copy) : copy, in);
+        Difference inOrder = compareInOrder(polled ? asPolled(original) : original, polled ? asPolled(copy) : copy, in);
         if (inOrder == null || !haveSameElements(original, copy)) {
             return inOrder;
         }
@@ -247,10 +244,10 @@ public final class Differences {
                 : reordered("a collection", in);
     }
 
-    private @Nullable String compareInOrder(Collection<?> original, Collection<?> copy, @Nullable Field in) {
+    private @Nullable Difference compareInOrder(Collection<?> original, Collection<?> copy, @Nullable Field in) {
         Iterator<?> copies = copy.iterator();
         for (Object element : original) {
-            String difference = compare(element, copies.hasNext() ? copies.next() : null, in);
+            Difference difference = compare(element, copies.hasNext() ? copies.next() : null, in);
             if (difference != null) {
                 return difference;
             }
@@ -323,9 +320,9 @@ public final class Differences {
         return value instanceof Collection<?> elements ? elements : null;
     }
 
-    private @Nullable String compareEntries(Map<?, ?> original, Map<?, ?> copy, @Nullable Field in) {
+    private @Nullable Difference compareEntries(Map<?, ?> original, Map<?, ?> copy, @Nullable Field in) {
         if (original.size() != copy.size()) {
-            return describe("a map", in) + " would have another number of entries";
+            return other(describe("a map", in) + " would have another number of entries");
         }
         if (compareInOrder(original.keySet(), copy.keySet(), in) == null) {
             return compareInOrder(original.values(), copy.values(), in);
@@ -336,7 +333,7 @@ public final class Differences {
                     .findFirst()
                     .orElse(null);
             String type = key == null ? "null" : key.getClass().getSimpleName();
-            return describe("a " + type + " key of a map", in) + " would become another key; use String keys";
+            return other(describe("a " + type + " key of a map", in) + " would become another key; use String keys");
         }
         if (!anyOrder && copy instanceof SortedMap<?, ?>) {
             return reordered("a map", in);
@@ -396,8 +393,12 @@ public final class Differences {
                         + " would become another value";
     }
 
-    private static String reordered(String what, @Nullable Field in) {
-        return describe(what, in) + REORDERED;
+    private static Difference reordered(String what, @Nullable Field in) {
+        return new Difference(LossReason.ORDER, LossReason.ORDER.clause(describe(what, in)));
+    }
+
+    private static Difference other(String clause) {
+        return new Difference(LossReason.OTHER, clause);
     }
 
     static String describe(String what, @Nullable Field in) {

@@ -38,12 +38,11 @@ public final class Losses {
 
     private static final Pattern TAKES_NO_ADDITIONS = Pattern.compile("Unmodifiable|Immutable|KeySet");
 
-    /** Ends the clause for an object that also has fields which do arrive. Stored outcomes contain it. */
-    private static final String OR_NOT_NEEDED = "; or mark a transient field that is not needed @Derived";
-
-    @Nullable String difference;
+    private @Nullable String difference;
+    private LossReason differenceReason = LossReason.OTHER;
 
     private @Nullable String content;
+    private LossReason contentReason = LossReason.OTHER;
     private @Nullable String lookups;
     private @Nullable String behavior;
     private boolean constant;
@@ -59,6 +58,11 @@ public final class Losses {
     private @Nullable Map<Object, Object> copies;
 
     Losses() {}
+
+    void noteDifference(LossReason reason, String clause) {
+        differenceReason = reason;
+        difference = clause;
+    }
 
     /** A transient field that had a value. Existing commands may rely on its omission, so the tree still counts as exact. */
     public @Nullable String omitted() {
@@ -206,9 +210,9 @@ public final class Losses {
         return content;
     }
 
-    /** Whether a clause of {@link #missingContent} is about an object that also has fields which do arrive. */
-    public static boolean isOfTransientFields(@Nullable String clause) {
-        return clause != null && clause.endsWith(OR_NOT_NEEDED);
+    /** Whether the {@link #difference} or the {@link #missingContent} has this reason. */
+    public boolean has(LossReason reason) {
+        return (difference != null && differenceReason == reason) || (content != null && contentReason == reason);
     }
 
     /** An identity or an order that the copy lacks, which matters only to some commands. */
@@ -315,9 +319,11 @@ public final class Losses {
         }
         if (losesTransientContent(model, original, copy)) {
             if (model.treeFields().isEmpty()) {
+                contentReason = LossReason.OTHER;
                 content = inTransientFields(model.type());
             } else if (content == null) {
-                content = inTransientFields(model.type()) + OR_NOT_NEEDED;
+                contentReason = LossReason.TRANSIENT_FIELDS;
+                content = contentReason.clause(inTransientFields(model.type()));
             }
         } else if (!writesItself(model.type())) {
             model.stateFields().stream()
