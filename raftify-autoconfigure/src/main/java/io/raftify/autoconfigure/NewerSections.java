@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Ignores a plain value under the name of a section that release 8d85181 did not have, such as {@code RAFTIFY_FORMAT=json}. The
+ * Ignores a plain value under the name of a section that preview 2 did not have, such as {@code RAFTIFY_FORMAT=json}. The
  * application may own that key, and the binder would reject it. {@link UnknownProperties} reports it.
  */
 final class NewerSections implements ConfigurationPropertiesBindHandlerAdvisor {

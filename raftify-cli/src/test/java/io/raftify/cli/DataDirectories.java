@@ -27,7 +27,7 @@ public final class DataDirectories {
 
     private DataDirectories() {}
 
-    /** Unpacks an archive of release bc57241; {@code bc57241/Recorder.java} describes its content. */
+    /** Unpacks an archive of preview 1; {@code bc57241/Recorder.java} describes its content. */
     public static Path unpack(String name, Path target) throws IOException {
         try (ZipInputStream zip =
                 new ZipInputStream(DataDirectories.class.getResourceAsStream("/bc57241/" + name + ".zip"))) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample application of release bc57241, with its own data, on the current starter. */
+/** The sample application of preview 1, with its own data, on the current starter. */
 @Tag("slow")
 class LegacySampleTests {
 

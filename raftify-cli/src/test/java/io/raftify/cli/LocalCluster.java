@@ -15,7 +15,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.DefaultResourceLoader;
 
-/** The members n1, n2 and n3 of an application, in this JVM. Also compiles against release bc57241. */
+/** The members n1, n2 and n3 of an application, in this JVM. Also compiles against preview 1. */
 final class LocalCluster implements AutoCloseable {
 
     static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Three members of release bc57241: n1 has no snapshot, n2 an early one, n3 one that covers its whole log. */
+/** Three members of preview 1: n1 has no snapshot, n2 an early one, n3 one that covers its whole log. */
 @Tag("extended")
 class MigratedClusterTests {
 

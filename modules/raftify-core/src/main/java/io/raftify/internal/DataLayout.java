@@ -67,7 +67,7 @@ public final class DataLayout {
 
     public static final String LOG_FILE_SUFFIX = ".log";
 
-    /** A file of the {@code file} store. Release 8d85181 used the digits of the default locale. */
+    /** A file of the {@code file} store. Preview 2 used the digits of the default locale. */
     public static final Pattern LOG_FILE = Pattern.compile("\\p{Nd}{16}" + Pattern.quote(LOG_FILE_SUFFIX));
 
     /** Tells how far the {@code file} store was synced. It exists as long as the log does. */

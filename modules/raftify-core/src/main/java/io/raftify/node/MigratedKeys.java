@@ -3,7 +3,7 @@ package io.raftify.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implemented by the {@link StateMachine} of replicated beans; not meant for applications. Release bc57241 stored only a hash of each
+ * Implemented by the {@link StateMachine} of replicated beans; not meant for applications. Preview 1 stored only a hash of each
  * idempotency key, from which {@link CallKey#name()} cannot be derived, so a retry is also looked up under its former name.
  */
 public interface MigratedKeys {

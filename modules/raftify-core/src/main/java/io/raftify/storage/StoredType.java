@@ -37,7 +37,7 @@ public final class StoredType {
         return recorded != null ? recorded : inferred(logFiles(dataDir));
     }
 
-    /** Whether release bc57241 wrote the directory. Its log is in LMDB, in a layout that only the migration reads. */
+    /** Whether preview 1 wrote the directory. Its log is in LMDB, in a layout that only the migration reads. */
     public static boolean isLegacy(Path dataDir) {
         List<String> identity = identity(dataDir);
         if (identity.stream().anyMatch(line -> line.startsWith("disk-id="))) {
@@ -93,7 +93,7 @@ public final class StoredType {
     }
 
     private static @Nullable String inferred(List<String> files) {
-        // First, because release 8d85181 left RocksDB's files beside a file log when started with the wrong type.
+        // First, because preview 2 left RocksDB's files beside a file log when started with the wrong type.
         if (files.stream().anyMatch(DataLayout.LOG_FILE.asMatchPredicate())) {
             return StorageType.FILE;
         }

@@ -330,7 +330,7 @@ final class ReplicationParts {
         return settings;
     }
 
-    /** Whether this is the id that release 98686418, compiled by JDK 25, gave to the code and the settings of this member. */
+    /** Whether this is the id that preview 6, compiled by JDK 25, gave to the code and the settings of this member. */
     boolean isFormerBuild(long build) {
         return build != 0 && build == formerBuild;
     }

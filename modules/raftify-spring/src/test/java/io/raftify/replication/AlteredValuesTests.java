@@ -253,7 +253,7 @@ class AlteredValuesTests {
         });
     }
 
-    /** Release 6886a1ca made the first two out of other locales, so a state may hold them. */
+    /** Preview 3 made the first two out of other locales, so a state may hold them. */
     @Test
     void aLocaleWithoutALanguageTagSurvivesASnapshot() {
         context(Site.class).run(context -> {
@@ -388,7 +388,7 @@ class AlteredValuesTests {
         });
     }
 
-    /** Release 6886a1ca stores the entry, so this version must too, and must replay it alike. */
+    /** Preview 3 stores the entry, so this version must too, and must replay it alike. */
     @Test
     void besideAnOlderMemberTheEntryIsStoredWithAWarning(CapturedOutput output) {
         List<byte[]> log = new ArrayList<>();

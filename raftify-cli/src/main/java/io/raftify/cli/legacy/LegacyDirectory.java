@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Presents a data directory of release bc57241 as a current store. Its log begins after the newest snapshot. */
+/** Presents a data directory of preview 1 as a current store. Its log begins after the newest snapshot. */
 public final class LegacyDirectory implements StoreReader {
 
     private static final String REJOIN =

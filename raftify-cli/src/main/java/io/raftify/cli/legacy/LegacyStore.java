@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** The databases {@code log} and {@code meta} of a directory of release bc57241. Every value is verified as it is read. */
+/** The databases {@code log} and {@code meta} of a directory of preview 1. Every value is verified as it is read. */
 final class LegacyStore {
 
     private static final int FORMAT = 2;

@@ -1,4 +1,4 @@
-/** Reads data directories of release bc57241 and converts them to format 1. No member runs this code. */
+/** Reads data directories of preview 1 and converts them to format 1. No member runs this code. */
 @NullMarked
 package io.raftify.cli.legacy;
 

@@ -21,7 +21,7 @@ import java.util.function.IntSupplier;
  */
 public final class FormatLevel {
 
-    /** The format of release 8d85181. */
+    /** The format of preview 2. */
     public static final int BASE = 1;
 
     /** {@link FormatFeature} lists what each level above the base adds. */

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplicates entries converted by {@code raftify migrate} by the rules of release bc57241. One member may have such an entry in
+ * Deduplicates entries converted by {@code raftify migrate} by the rules of preview 1. One member may have such an entry in
  * its snapshot while another replays it, so both must end with the same sessions and keys.
  */
 public final class MigratedEntries {

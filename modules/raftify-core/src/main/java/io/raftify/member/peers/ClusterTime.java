@@ -54,7 +54,7 @@ public final class ClusterTime {
     private final LongSupplier logTime;
     private final ClockSamples samples = new ClockSamples();
 
-    /** Peers of release 8d85181, which report no clock. */
+    /** Peers of preview 2, which report no clock. */
     private final Set<String> notReporting = new HashSet<>();
 
     /** Peers whose estimate this member has taken over since it started. */

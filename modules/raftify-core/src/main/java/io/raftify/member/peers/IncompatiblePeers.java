@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognizes peers that run release bc57241, whose entries have another layout under the same format number. Their handshake is the
+ * Recognizes peers that run preview 1, whose entries have another layout under the same format number. Their handshake is the
  * same as today's, but their {@link MemberQuery} is not. Such a peer neither sends nor accepts votes and entries before its query has
  * been answered, so rejecting the query keeps the logs apart. Thread-safe.
  */

@@ -59,7 +59,7 @@ public final class FounderGuard {
 
     /** See {@link MemberTransport.InboundHandler#dialledBy}. */
     public void dialledBy(String peer, @Nullable String knownDisk) {
-        // Release 8d85181 names no disk. That is reason enough not to found a cluster, but not to stop one.
+        // Preview 2 names no disk. That is reason enough not to found a cluster, but not to stop one.
         boolean claims = knownDisk == null ? founding : !knownDisk.isEmpty() && !knownDisk.equals(disk);
         if (claims && (listening || isOnlyVoter())) {
             claimant.complete(peer);

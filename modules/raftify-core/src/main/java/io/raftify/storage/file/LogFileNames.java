@@ -27,7 +27,7 @@ final class LogFileNames {
                 .toList();
     }
 
-    /** Returns the next name. It keeps the script of the digits because release 8d85181 sorts names as text. */
+    /** Returns the next name. It keeps the script of the digits because preview 2 sorts names as text. */
     static String after(@Nullable Path previous) {
         char zero = previous == null ? '0' : name(previous).charAt(0);
         StringBuilder next = new StringBuilder();
@@ -38,7 +38,7 @@ final class LogFileNames {
     }
 
     /**
-     * Finds a file of another name in which the log continues. Release 8d85181 appended to any {@code *.log}.
+     * Finds a file of another name in which the log continues. Preview 2 appended to any {@code *.log}.
      *
      * @param lastFrame the last frame in the regular files; 0 if there is none
      */

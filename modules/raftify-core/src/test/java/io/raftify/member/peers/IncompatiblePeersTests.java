@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
 
 @NullMarked
 class IncompatiblePeersTests {
-    /** A query of bc57241: a disk id of 16 bytes, and no address. */
+    /** A query of preview 1: a disk id of 16 bytes, and no address. */
     private static final String OLD_QUERY = "0a10f81d4fae7dec41d0a76500a0c91e6bf6";
 
-    /** With the fields that 8d85181 sends. */
+    /** With the fields that preview 2 sends. */
     private static final ByteString QUERY = MemberQuery.newBuilder()
             .setDiskId("f81d4fae-7dec-41d0-a765-00a0c91e6bf6")
             .setAddress("127.0.0.1:1")

@@ -212,7 +212,7 @@ class RejoinRulesTests {
         assertThat(ask(MemberQuery.newBuilder()).getLastTerm()).isEqualTo(2);
     }
 
-    /** Release 6886a1ca sends the flag for as long as the disk lives, but reports it only until it has caught up. */
+    /** Preview 3 sends the flag for as long as the disk lives, but reports it only until it has caught up. */
     @Test
     void aPeerOfThePreviousReleaseIsAcceptedWithAnotherDiskOnlyWhileItRejoins() throws Exception {
         append(2, 5);

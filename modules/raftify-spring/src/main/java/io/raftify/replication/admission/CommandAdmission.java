@@ -188,7 +188,7 @@ public final class CommandAdmission implements RaftNodeListener {
                         .orElse(null);
     }
 
-    /** Whether the members reject values that serialization would change, which release 6886a1ca does not. */
+    /** Whether the members reject values that serialization would change, which preview 3 does not. */
     public boolean allMembersCheckValues(RaftNode member) {
         return valueChecks.isOnAllMembers(member);
     }

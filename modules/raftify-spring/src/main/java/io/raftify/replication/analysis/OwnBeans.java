@@ -10,16 +10,16 @@ import org.jspecify.annotations.NullMarked;
  * Constants that replace the class files of raftify's own replicated beans in a {@link CodeFingerprint}, so that a change of raftify
  * makes no other build. Only a format level may change what the commands of those beans compute.
  *
- * <p>Release 98686418 hashed the class files themselves, which depend on the compiler. The constants give the same fingerprint as those
+ * <p>Release preview 6 hashed the class files themselves, which depend on the compiler. The constants give the same fingerprint as those
  * files, so an application keeps the id that this release gave to it. Never change them.
  */
 @NullMarked
 public enum OwnBeans {
 
-    /** Release 98686418 as JDK 17 compiles it. Every later release uses these, whichever JDK compiles it. */
+    /** Preview 6 as JDK 17 compiles it. Every later release uses these, whichever JDK compiles it. */
     CURRENT(new StandIn(2_672_936, 0x96ff0028), new StandIn(22_474, 0xa9f98b0c), new StandIn(41_409, 0x05025624)),
 
-    /** Release 98686418 as JDK 25 compiles it. These only serve to recognize the commands that it has taken. */
+    /** Preview 6 as JDK 25 compiles it. These only serve to recognize the commands that it has taken. */
     PREVIEW_6_BY_JDK_25(
             new StandIn(2_667_926, 0xd69fd74e), new StandIn(21_404, 0xdfb7d2d7), new StandIn(41_409, 0xf9c2c63b));
 

@@ -8,7 +8,7 @@ import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of replaying and retrying a command of release bc57241 that differ from an ordinary command. */
+/** The parts of replaying and retrying a command of preview 1 that differ from an ordinary command. */
 public final class MigratedCommands {
 
     private MigratedCommands() {}

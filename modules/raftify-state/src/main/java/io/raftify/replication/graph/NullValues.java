@@ -14,7 +14,7 @@ import tools.jackson.dataformat.cbor.CBORParser;
 
 /**
  * Distinguishes an empty optional value from null, although both are serialized as CBOR null. The null reference gets a tag, which
- * release 8d85181 ignores. That release wrote no tag, so its nulls are read as empty, the usual case.
+ * preview 2 ignores. That release wrote no tag, so its nulls are read as empty, the usual case.
  */
 final class NullValues {
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Identifies the version of the application that produced a digest.
  *
  * @param fingerprint of the class files of the replicated beans
- * @param build stands for all code that the beans can use; 0 from releases up to 85fef847, which ignore it
+ * @param build stands for all code that the beans can use; 0 from releases up to preview 4, which ignore it
  */
 public record CodeVersion(long fingerprint, List<FieldForm> fields, long build) {
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.springframework.util.FastByteArrayOutputStream;
 
 /**
- * Rolls a migrated command back as release bc57241 did: field by field, except streamed state and fields declared with
+ * Rolls a migrated command back as preview 1 did: field by field, except streamed state and fields declared with
  * {@code rollback = false}. Fields are serialized only if the command fails.
  */
 public final class MigratedRollback implements StateImage.Replacement {

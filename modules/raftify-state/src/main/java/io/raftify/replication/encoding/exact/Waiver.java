@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the rejections of {@link ValueChecks} into warnings of one member. Release 6886a1ca accepts values that serialization changes,
+ * Turns the rejections of {@link ValueChecks} into warnings of one member. Preview 3 accepts values that serialization changes,
  * so an entry that it may also apply must have the same effect here. Thread-safe.
  *
  * @since 0.1.0
