@@ -178,7 +178,7 @@ final class BeanClasses {
                 : Classes.declared(owner, code.signature()).findAny().orElse(null);
     }
 
-    /** Whether the method is one by which it does. */
+    /** Whether the method is one by which the bean writes or restores its own state. */
     boolean isOfOwnForm(Code code) {
         return ownForm != null
                 && Stream.of(ownForm.getMethods())
