@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * Constants that replace the class files of raftify's own replicated beans in a {@link CodeFingerprint}, so that a change of raftify
  * makes no other build. Only a format level may change what the commands of those beans compute.
  *
- * <p>Release preview 6 hashed the class files themselves, which depend on the compiler. The constants give the same fingerprint as those
+ * <p>Preview 6 hashed the class files themselves, which depend on the compiler. The constants give the same fingerprint as those
  * files, so an application keeps the id that this release gave to it. Never change them.
  */
 @NullMarked
