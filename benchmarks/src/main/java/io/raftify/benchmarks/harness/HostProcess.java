@@ -16,7 +16,7 @@ public final class HostProcess extends ChildJvm<Host> {
         this(CLASS_PATH, jvmOptions, arguments, log);
     }
 
-    HostProcess(String classPath, List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
+    public HostProcess(String classPath, List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
         super("A member", Host.class, classPath, withDefaults(jvmOptions), arguments, log);
         this.log = log;
     }

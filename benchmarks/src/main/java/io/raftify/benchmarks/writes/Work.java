@@ -1,0 +1,23 @@
+package io.raftify.benchmarks.writes;
+
+import java.io.Serializable;
+import java.lang.management.ManagementFactory;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/** The bytes that a process has allocated on its heap, and its CPU time in microseconds. */
+record Work(double bytes, double micros) implements Serializable {
+
+    /** Includes the threads that have ended. JDK 17 has that attribute from update 9 on, but not in its API. */
+    static Work ofThisProcess() throws JMException {
+        long bytes = (Long) ManagementFactory.getPlatformMBeanServer()
+                .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
+        long nanos =
+                ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+        return new Work(bytes, nanos / 1e3);
+    }
+
+    Work perWriteSince(Work before, int writes) {
+        return new Work((bytes - before.bytes) / writes, (micros - before.micros) / writes);
+    }
+}
