@@ -8,14 +8,15 @@ import java.nio.ByteBuffer;
  */
 public final class ElementHashes extends HashedOutput {
 
+    private final ByteBuffer hash = ByteBuffer.allocate(Sha256.BYTES);
     private long count;
     private long high;
     private long low;
 
     public void endElement() {
-        ByteBuffer hash = ByteBuffer.wrap(wholeHash());
-        long moreHigh = hash.getLong();
-        long moreLow = hash.getLong();
+        wholeHashInto(hash.array());
+        long moreHigh = hash.getLong(0);
+        long moreLow = hash.getLong(Long.BYTES);
         low += moreLow;
         high += moreHigh + (Long.compareUnsigned(low, moreLow) < 0 ? 1 : 0);
         count++;

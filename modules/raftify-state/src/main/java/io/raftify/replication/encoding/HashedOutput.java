@@ -30,4 +30,9 @@ public class HashedOutput extends OutputStream {
     public byte[] wholeHash() {
         return digest.digest();
     }
+
+    /** The same, into the first bytes of that array. */
+    void wholeHashInto(byte[] target) {
+        Sha256.finish(digest, target);
+    }
 }
