@@ -11,7 +11,6 @@ import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.encoding.Sha256;
 import io.raftify.replication.kotlin.SuspendFunctions;
 import io.raftify.replication.lost.WatchedCall;
 import io.raftify.replication.model.RollbackPolicy;
@@ -25,21 +24,16 @@ import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.support.Waiting;
 import io.raftify.replication.timers.TaskProposer;
 import io.raftify.replication.wire.CommandOutcome;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a call of a command to the log and brings back what became of it. */
 public final class CommandCaller implements TaskProposer {
 
-    private static final int SEED_LENGTH = 16;
     private static final Duration LEAST = Duration.ofMillis(1);
 
     private final @Nullable RaftNode node;
@@ -53,10 +47,7 @@ public final class CommandCaller implements TaskProposer {
     private final List<CommandListener> listeners;
     private List<CallObserver> observers = List.of();
 
-    /** {@link SecureRandom} serves one caller after the other, and is asked once here for all commands. */
-    private final byte[] secret = new byte[32];
-
-    private final AtomicLong seeds = new AtomicLong();
+    private final Seeds seeds = new Seeds();
 
     /** @param node null if this application runs without a member */
     public CommandCaller(
@@ -78,7 +69,6 @@ public final class CommandCaller implements TaskProposer {
         this.timeout = timeout;
         this.outcomes = outcomes;
         this.listeners = listeners;
-        new SecureRandom().nextBytes(secret);
     }
 
     /** To be called before the first call. */
@@ -166,15 +156,6 @@ public final class CommandCaller implements TaskProposer {
         return admission.awaitsSwitch(term);
     }
 
-    /** Randomness for one command, which nobody can guess from that of others. */
-    private byte[] seed() {
-        MessageDigest digest = Sha256.begin();
-        digest.update(secret);
-        digest.update(
-                ByteBuffer.allocate(Long.BYTES).putLong(seeds.incrementAndGet()).flip());
-        return Arrays.copyOf(digest.digest(), SEED_LENGTH);
-    }
-
     /** One call of a command. Made on its caller's thread, whose position in the log it has. */
     private final class Call {
 
@@ -188,7 +169,7 @@ public final class CommandCaller implements TaskProposer {
         private final @Nullable Executor executor = CallProgress.executorOf(remote);
 
         /** Also for a command without a context: it may call one that has it, inline. */
-        private final ByteString seed = ByteString.copyFrom(seed());
+        private final ByteString seed = seeds.next();
 
         Call(ReplicatedMethod method, @Nullable WatchedCall watched) {
             this.watched = watched;
