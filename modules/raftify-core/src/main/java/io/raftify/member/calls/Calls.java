@@ -64,7 +64,7 @@ public final class Calls {
 
     /** Puts an entry into the log here, and tells what became of it. */
     interface Leader {
-        void take(byte[] entry, Consumer<Outcome> ended);
+        void take(ProposedEntry entry, Consumer<Outcome> ended);
     }
 
     private final String self;
@@ -247,7 +247,7 @@ public final class Calls {
             String reason = "too many proposals are in flight on the leader: " + gate;
             responder.answer(Outcome.of(Outcome.Kind.OVERLOADED, reason).toBytes());
         } else {
-            own.take(entry.toByteArray(), outcome -> {
+            own.take(ProposedEntry.parse(entry.toByteArray()), outcome -> {
                 gate.leave(size);
                 responder.answer(outcome.toBytes());
             });
@@ -293,7 +293,7 @@ public final class Calls {
         private CallerSession session;
 
         private CommandId id;
-        private byte[] bytes;
+        private ProposedEntry proposed;
 
         /** The member that was sent the entry last; null if none was, or if it has answered. */
         private @Nullable String sentTo;
@@ -321,7 +321,7 @@ public final class Calls {
             this.session = session();
             CallerSession.Begun begun = session.begin();
             this.id = begun.id();
-            this.bytes = named(begun);
+            this.proposed = named(begun);
         }
 
         /** Asks what became of another call, in whose place it speaks: that one may well be in the log. */
@@ -332,11 +332,11 @@ public final class Calls {
             this.deadline = begun + timeout.toNanos();
             this.session = new CallerSession(asked.session());
             this.id = asked;
-            this.bytes = named(new CallerSession.Begun(asked, 0));
+            this.proposed = named(new CallerSession.Begun(asked, 0));
             this.maybeInLog = true;
         }
 
-        private byte[] named(CallerSession.Begun begun) {
+        private ProposedEntry named(CallerSession.Begun begun) {
             Entry named = entry.setFormatVersion(
                             entry.getFormatLevel() == 0 ? FormatVersion.WRITTEN : FormatLevel.LEVELED_VERSION)
                     .setProposer(self)
@@ -346,13 +346,13 @@ public final class Calls {
                     .setSequence(begun.id().sequence())
                     .setAnsweredBelow(begun.answeredBelow())
                     .build();
-            return priority ? Priority.mark(named) : named.toByteArray();
+            return new ProposedEntry(priority ? Priority.mark(named) : named.toByteArray(), named);
         }
 
         /** Sends it to the leader, unless that one has it, or has just refused it. */
         private void sendIfDue() {
             String leader = leaderKnown.get();
-            byte[] sending;
+            ProposedEntry sending;
             synchronized (this) {
                 if (leader == null) {
                     lastReason = "no leader is known";
@@ -368,7 +368,7 @@ public final class Calls {
                 sentTo = leader;
                 unanswered++;
                 attempts++;
-                sending = bytes;
+                sending = proposed;
             }
             if (leader.equals(self)) {
                 own.take(sending, outcome -> answered(leader, outcome));
@@ -376,7 +376,7 @@ public final class Calls {
                 transport.call(
                         leader,
                         MemberCall.PROPOSE,
-                        UnsafeByteOperations.unsafeWrap(sending),
+                        UnsafeByteOperations.unsafeWrap(sending.bytes()),
                         Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())),
                         (answer, failure) -> answered(leader, read(leader, answer, failure)));
             }
@@ -469,7 +469,7 @@ public final class Calls {
                     session = session();
                     CallerSession.Begun begun = session.begin();
                     id = begun.id();
-                    bytes = named(begun);
+                    proposed = named(begun);
                     tryAgain(leader, "its session was forgotten");
                     return;
                 }
@@ -533,6 +533,7 @@ public final class Calls {
         /** Ends the call without a result if the committed entry is its own, to which the leader may have appended fields. */
         void endIfCommittedAs(ByteBuffer committed, Runnable beforeEnd) {
             synchronized (this) {
+                byte[] bytes = proposed.bytes();
                 if (committed.remaining() < bytes.length
                         || !committed.slice(committed.position(), bytes.length).equals(ByteBuffer.wrap(bytes))
                         || !isEnded(true)) {

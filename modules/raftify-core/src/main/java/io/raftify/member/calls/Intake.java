@@ -34,11 +34,11 @@ public final class Intake implements Calls.Leader {
     }
 
     @Override
-    public void take(byte[] entry, Consumer<Outcome> ended) {
+    public void take(ProposedEntry entry, Consumer<Outcome> ended) {
         long term = consensus.storedTerm();
         // An entry with priority passes the others, so its result does not show that they move.
-        boolean counted = !Priority.isMarked(entry);
-        boolean note = !counted && !NoteStamp.parse(entry).hasCommand();
+        boolean counted = !entry.hasPriority();
+        boolean note = !counted && !entry.fields().hasCommand();
         if ((draining && !note) || consensus.hasResigned(term)) {
             // Otherwise the drain would seem to end the stall that has caused it.
             demand.willComeAgain();

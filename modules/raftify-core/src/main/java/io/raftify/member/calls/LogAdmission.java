@@ -52,12 +52,13 @@ final class LogAdmission implements Calls.Leader {
 
     /** Puts an entry into the log, if this member leads and could answer its caller. */
     @Override
-    public void take(byte[] entry, Consumer<Outcome> ended) {
+    public void take(ProposedEntry proposed, Consumer<Outcome> ended) {
+byte[] entry = proposed.bytes();
         String parked = parking.refusal();
         String tooFewHaveRoom = room.refusalOfAll();
         String shortOfRoom = room.refusal();
         String overlayFull = checkpoints.refusal();
-        Entry parsed = NoteStamp.parse(entry);
+        Entry parsed = proposed.fields();
         // A snapshot that would free the log can need a seal first.
         boolean chosen = (tooFewHaveRoom != null || shortOfRoom != null)
                 && (!parsed.getNote().isEmpty() || room.reserve().admits(entry, stateMachine));

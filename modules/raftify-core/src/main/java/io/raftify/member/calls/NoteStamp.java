@@ -15,16 +15,7 @@ final class NoteStamp {
 
     private NoteStamp() {}
 
-    /** An unreadable entry counts as one without a command; no member will apply it. */
-    static Entry parse(byte[] entry) {
-        try {
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(entry).newCodedInput();
-            input.enableAliasing(true);
-            return Entry.parser().parseFrom(input);
-        } catch (InvalidProtocolBufferException unreadable) {
-            return Entry.getDefaultInstance();
-        }
-    }
+    
 
     /** The proposer checks this too, but may not have heard of it yet. */
     static @Nullable String rejection(CallReferee referee, Entry entry) {

@@ -18,15 +18,15 @@ final class ProposalQueue implements Calls.Leader {
     private int underWay;
     private boolean passing;
 
-    private record Proposal(byte[] entry, Consumer<Outcome> ended) {}
+    private record Proposal(ProposedEntry entry, Consumer<Outcome> ended) {}
 
     ProposalQueue(Calls.Leader log) {
         this.log = log;
     }
 
     @Override
-    public void take(byte[] entry, Consumer<Outcome> ended) {
-        if (Priority.isMarked(entry)) {
+    public void take(ProposedEntry entry, Consumer<Outcome> ended) {
+        if (entry.hasPriority()) {
             log.take(entry, ended);
             return;
         }

@@ -106,7 +106,7 @@ class CallsTest {
                         clock),
                 () -> 7,
                 System::currentTimeMillis,
-                (entry, ended) -> ended.accept(Outcome.result(entry)),
+                (entry, ended) -> ended.accept(Outcome.result(entry.bytes())),
                 lostMajority,
                 pending);
     }

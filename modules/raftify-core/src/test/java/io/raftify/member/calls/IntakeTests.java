@@ -45,7 +45,7 @@ class IntakeTests {
     }
 
     private void take(byte[] entry) {
-        intake.take(entry, outcome -> outcomes.add(outcome.kind()));
+        intake.take(ProposedEntry.parse(entry), outcome -> outcomes.add(outcome.kind()));
     }
 
     private void applyNext() {

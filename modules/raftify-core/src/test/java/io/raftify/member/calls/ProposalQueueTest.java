@@ -46,12 +46,12 @@ class ProposalQueueTest {
     void any_number_is_refused_at_once_within_one_another() {
         ProposalQueue refusing = new ProposalQueue((entry, ended) -> ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN)));
 
-        refusing.take(new byte[1], new Consumer<>() {
+        refusing.take(ProposedEntry.parse(new byte[0]), new Consumer<>() {
             @Override
             public void accept(Outcome outcome) {
                 answers.add(outcome);
                 if (answers.size() < 100_000) {
-                    refusing.take(new byte[1], this);
+                    refusing.take(ProposedEntry.parse(new byte[0]), this);
                 }
             }
         });
@@ -61,7 +61,7 @@ class ProposalQueueTest {
 
     private void propose(int count) {
         for (int i = 0; i < count; i++) {
-            queue.take(new byte[1], answers::add);
+            queue.take(ProposedEntry.parse(new byte[0]), answers::add);
         }
     }
 
