@@ -1,5 +1,7 @@
 package io.raftify.member.calls;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.apply.AppliedIndex;
 import io.raftify.member.apply.ApplyParts;
@@ -16,6 +18,8 @@ import io.raftify.node.CallReferee;
 import io.raftify.node.Role;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +57,7 @@ final class LogAdmission implements Calls.Leader {
     /** Puts an entry into the log, if this member leads and could answer its caller. */
     @Override
     public void take(ProposedEntry proposed, Consumer<Outcome> ended) {
-byte[] entry = proposed.bytes();
+        byte[] entry = proposed.bytes();
         String parked = parking.refusal();
         String tooFewHaveRoom = room.refusalOfAll();
         String shortOfRoom = room.refusal();
@@ -64,8 +68,11 @@ byte[] entry = proposed.bytes();
                 && (!parsed.getNote().isEmpty() || room.reserve().admits(entry, stateMachine));
 
         String waiting = refusal(parsed);
-        String disabled = NoteStamp.rejection(referee, parsed);
-        Standby.Objection objection = NoteStamp.review(standby, parsed);
+        ByteBuffer command = parsed.hasCommand() ? parsed.getCommand().asReadOnlyByteBuffer() : null;
+        // The proposer checks for a disabled command too, but may not have heard of it yet.
+        String disabled = command == null ? null : referee.rejection(command.mark());
+        Standby.Objection objection =
+                command == null || standby.build() == 0 ? null : standby.review(parsed.getProposer(), command.reset());
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
             ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
@@ -120,8 +127,10 @@ byte[] entry = proposed.bytes();
     private synchronized @Nullable String append(byte[] entry, Entry parsed, Consumer<Outcome> ended) {
         String refusal = refusal(parsed);
         if (refusal == null) {
-            byte[] noted = NoteStamp.add(entry, parsed.getNote(), referee.note());
-            consensus.propose(parsed.getNote().isEmpty() ? time.stamp(noted) : noted, ended);
+            ByteString note = parsed.getNote().concat(UnsafeByteOperations.unsafeWrap(referee.note()));
+            boolean ofReferee = !parsed.getNote().isEmpty();
+            consensus.propose(
+                    NoteStamp.add(entry, note, ofReferee ? OptionalLong.empty() : time.appendMillis()), ended);
         }
         return refusal;
     }

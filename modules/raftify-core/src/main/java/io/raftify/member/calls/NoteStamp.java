@@ -1,33 +1,21 @@
 package io.raftify.member.calls;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.CallReferee;
-import io.raftify.node.Standby;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
+import java.util.OptionalLong;
 
-/** Shows proposed entries to the {@link CallReferee}, and adds its notes to them. */
+/** Makes the changes of the leader in a serialized entry. */
 final class NoteStamp {
 
+    private static final int TIME_SIZE =
+            CodedOutputStream.computeSFixed64Size(Entry.PROPOSED_AT_MILLIS_FIELD_NUMBER, 0);
+
     private NoteStamp() {}
-
-    
-
-    /** The proposer checks this too, but may not have heard of it yet. */
-    static @Nullable String rejection(CallReferee referee, Entry entry) {
-        return entry.hasCommand() ? referee.rejection(entry.getCommand().asReadOnlyByteBuffer()) : null;
-    }
-
-    /** See {@link Standby#review}. */
-    static Standby.@Nullable Objection review(Standby standby, Entry entry) {
-        return standby.build() != 0 && entry.hasCommand()
-                ? standby.review(entry.getProposer(), entry.getCommand().asReadOnlyByteBuffer())
-                : null;
-    }
 
     static byte[] withCommand(byte[] entry, ByteBuffer command) {
         try {
@@ -41,18 +29,27 @@ final class NoteStamp {
         }
     }
 
-    /** @param proposed the entry's own note, to which the leader's is appended */
-    static byte[] add(byte[] entry, ByteString proposed, byte[] note) {
-        if (note.length == 0) {
-            return entry;
+    /**
+     * Appends the leader's fields to a serialized entry. Protobuf keeps the last value of a field, so they replace the proposer's.
+     *
+     * @param note empty if the entry keeps its own
+     * @param millis empty if the entry keeps the proposer's time
+     */
+    static byte[] add(byte[] entry, ByteString note, OptionalLong millis) {
+        int noteSize = note.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(Entry.NOTE_FIELD_NUMBER, note);
+        int added = noteSize + (millis.isPresent() ? TIME_SIZE : 0);
+        byte[] stamped = Arrays.copyOf(entry, entry.length + added);
+        CodedOutputStream out = CodedOutputStream.newInstance(stamped, entry.length, added);
+        try {
+            if (!note.isEmpty()) {
+                out.writeBytes(Entry.NOTE_FIELD_NUMBER, note);
+            }
+            if (millis.isPresent()) {
+                out.writeSFixed64(Entry.PROPOSED_AT_MILLIS_FIELD_NUMBER, millis.getAsLong());
+            }
+        } catch (IOException impossible) {
+            throw new IllegalStateException("The stamps of an entry exceed their computed size", impossible);
         }
-        byte[] field = Entry.newBuilder()
-                .setNote(proposed.concat(UnsafeByteOperations.unsafeWrap(note)))
-                .build()
-                .toByteArray();
-        return ByteBuffer.allocate(entry.length + field.length)
-                .put(entry)
-                .put(field)
-                .array();
+        return stamped;
     }
 }

@@ -1,12 +1,9 @@
 package io.raftify.member.peers;
 
-import com.google.protobuf.WireFormat;
-import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.MemberReport;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -38,7 +35,6 @@ public final class ClusterTime {
     private static final long LATEST_MILLIS = 253_402_300_800_000L;
 
     private static final long NONE = Long.MIN_VALUE;
-    private static final byte TIME_TAG = Entry.PROPOSED_AT_MILLIS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64;
 
     private record LogClock(long millis, long setAt) {
 
@@ -87,7 +83,7 @@ public final class ClusterTime {
     }
 
     /**
-     * The time for a proposal, which only a leader that does not {@link #stamp} keeps. It leaves out the log clock: under such a leader,
+     * The time for a proposal, which only a leader that has no {@link #appendMillis} keeps. It leaves out the log clock: under such a leader,
      * that would confirm one wrong clock to {@link io.raftify.member.dedup.LogTime#agreed()}.
      */
     public long proposalMillis() {
@@ -101,20 +97,9 @@ public final class ClusterTime {
         return Math.abs(wall - majority) <= TOLERANCE_MILLIS ? wall : majority;
     }
 
-    /**
-     * A copy of a serialized {@link Entry} with cluster time, or the entry itself while no majority reports its clocks. The field is
-     * appended, since protobuf keeps the last value.
-     */
-    public byte[] stamp(byte[] entry) {
-        if (offset == NONE) {
-            return entry;
-        }
-        return ByteBuffer.allocate(entry.length + 1 + Long.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .put(entry)
-                .put(TIME_TAG)
-                .putLong(millis())
-                .array();
+    /** The time that the leader gives an entry; empty while no majority reports its clocks. */
+    public OptionalLong appendMillis() {
+        return offset == NONE ? OptionalLong.empty() : OptionalLong.of(millis());
     }
 
     /** How far this member's wall clock is ahead of the majority clock; null while that is unknown. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.raftify.member.LoggedWarnings;
 import io.raftify.member.dedup.LogTime;
-import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.MemberReport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -95,10 +94,10 @@ class ClusterTimeTests {
         long proposed = previousRelease.contains(proposer)
                 ? running.get(proposer).wallMillis()
                 : time(proposer).proposalMillis();
-        byte[] entry = Entry.newBuilder().setProposedAtMillis(proposed).build().toByteArray();
-        byte[] appended =
-                previousRelease.contains(leader) ? entry : time(leader).stamp(entry);
-        long applied = log.advance(proposer, Entry.parseFrom(appended).getProposedAtMillis());
+        long appended = previousRelease.contains(leader)
+                ? proposed
+                : time(leader).appendMillis().orElse(proposed);
+        long applied = log.advance(proposer, appended);
         running.values().forEach(node -> node.time.update());
         return applied;
     }
