@@ -52,6 +52,7 @@ public final class Deployment implements Referee, AutoCloseable {
     private final Map<String, Distrust> distrusted;
     private final boolean mayStandBy;
     private final long acceptThrough;
+    private final NoteWriter notes = new NoteWriter();
     private final Loop watching = new Loop("raftify-referee", this::look);
     private final Loop copying = new Loop("raftify-standby", this::copy);
     private final Loop handingOver = new Loop("raftify-switch", this::handOver);
@@ -504,17 +505,7 @@ public final class Deployment implements Referee, AutoCloseable {
                     .build()
                     .toByteArray();
         }
-        // Without standbys, another build may throw other exceptions and publish other events.
-        LeaderNote.Builder note = LeaderNote.newBuilder()
-                .setBuild(build())
-                .setTerm(shell.ledTerm())
-                .setHashesException(company.standbys())
-                .setHashesEvents(company.standbys() && company.otherBuild());
-        Entry.Note outcomes = shell.ask(Agreement::note);
-        if (outcomes != null) {
-            note.setCommand(outcomes.command()).setOutcomes(outcomes.outcomes());
-        }
-        return note.build().toByteArray();
+        return notes.write(new NoteWriter.Content(build(), shell.ledTerm(), company, shell.ask(Agreement::note)));
     }
 
     @Override

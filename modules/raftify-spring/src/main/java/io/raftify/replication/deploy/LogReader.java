@@ -46,8 +46,11 @@ final class LogReader {
     }
 
     void begin(Logged entry) {
+        // The entries of a batch have the same note.
+        if (!entry.note().equals(logged.note())) {
+            note = noteOf(entry);
+        }
         logged = entry;
-        note = noteOf(entry);
         command = null;
         erratic = false;
         recorded = false;
