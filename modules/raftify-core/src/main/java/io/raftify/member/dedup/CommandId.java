@@ -44,6 +44,8 @@ public record CommandId(Session session, long sequence) {
     /** As users and operators see it, for example {@code 812-9f86d081-17}. */
     @Override
     public String toString() {
-        return session.since + (isMigrated() ? "" : "-" + Long.toHexString(session.tag)) + "-" + sequence;
+        return isMigrated()
+                ? session.since + "-" + sequence
+                : session.since + "-" + Long.toHexString(session.tag) + "-" + sequence;
     }
 }

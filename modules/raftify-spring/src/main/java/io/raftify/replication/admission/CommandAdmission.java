@@ -375,16 +375,15 @@ public final class CommandAdmission implements RaftNodeListener {
     }
 
     private @Nullable UnsupportedCommandException refusalOfArguments(ReplicatedMethod method) {
-        String command = nameOf(method);
         List<String> differing = new ArrayList<>();
         builds.differences().forEach((peer, difference) -> {
-            if (difference.differs().contains(command)) {
+            if (!difference.differs().isEmpty() && difference.differs().contains(nameOf(method))) {
                 differing.add(peer);
             }
         });
         return differing.isEmpty()
                 ? null
-                : refused(method, "the " + otherArguments(command, differing), differing, List.of());
+                : refused(method, "the " + otherArguments(nameOf(method), differing), differing, List.of());
     }
 
     private SortedMap<String, String> keyTypes() {

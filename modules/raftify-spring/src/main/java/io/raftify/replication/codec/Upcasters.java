@@ -132,20 +132,20 @@ public final class Upcasters {
      */
     public @Nullable Object[] arguments(
             long index, String proposer, CommandEnvelope envelope, ReplicatedMethod method, CommandCodec codec) {
-        String where = "Entry " + index + ", proposed by '" + proposer + "'";
         byte[] payload = envelope.getPayload().toByteArray();
         int version = envelope.getVersion();
         if (version > method.version()) {
-            throw new UnsupportedEntryException(where + ", holds the command '" + method.command() + "' version "
-                    + version + ", this application has version " + method.version()
-                    + ": deploy here a version that has it.");
+            throw new UnsupportedEntryException(
+                    where(index, proposer) + ", holds the command '" + method.command() + "' version "
+                            + version + ", this application has version " + method.version()
+                            + ": deploy here a version that has it.");
         }
         String how = "";
         try {
             if (version < method.version()) {
                 how = ", brought up from version " + version;
                 // The entry's form does not describe what an upcaster returns.
-                byte[] upcast = rewrap(upcast(where, payload, version, method, codec), method, 0);
+                byte[] upcast = rewrap(upcast(where(index, proposer), payload, version, method, codec), method, 0);
                 @Nullable Object[] arguments = decodeUpcast(upcast, method, codec);
                 checkConversions(upcast, method, Conversions.Origin.in(() -> format.readTree(payload)));
                 return arguments;
@@ -164,10 +164,14 @@ public final class Upcasters {
         } catch (RuntimeException unreadable) {
             boolean ours = codec.id().equals(CborCommandCodec.ID);
             throw new UnsupportedEntryException(
-                    where + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable)) + "."
-                            + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
+                    where(index, proposer) + how + ": " + (ours ? unreadable.getMessage() : Redacted.reason(unreadable))
+                            + "." + (JavaNames.areUnknownIn(unreadable) ? "" : waysOut(method, version)),
                     unreadable);
         }
+    }
+
+    private static String where(long index, String proposer) {
+        return "Entry " + index + ", proposed by '" + proposer + "'";
     }
 
     /** Adds or removes the wrappers in the arguments that are trees. */
