@@ -70,6 +70,9 @@ public final class RejectedEntryCheck {
     }
 
     private List<StoredField> rejectingMapsInReachOf(ReplicatedMethod command) {
+        if (maps.get().isEmpty()) {
+            return List.of();
+        }
         List<StoredField> found = new ArrayList<>(0);
         for (StoredField map : maps.get()) {
             if (map.rejected() > 0
@@ -117,8 +120,10 @@ public final class RejectedEntryCheck {
 
     /** Records this member's formats in an entry. */
     public void describe(ReplicatedMethod command, CommandEnvelope.Builder entry) {
-        entry.addAllRowFormats(formats.get());
-        rejectingMapsInReachOf(command).forEach(map -> entry.addRejectingFormats(formatOf(map)));
+        if (!maps.get().isEmpty()) {
+            entry.addAllRowFormats(formats.get());
+            rejectingMapsInReachOf(command).forEach(map -> entry.addRejectingFormats(formatOf(map)));
+        }
     }
 
     /**

@@ -9,14 +9,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The context of one command that is being applied. Refuses whoever asks later, or on another thread. */
 public final class AppliedContext implements CommandContext {
 
     private final Thread thread = Thread.currentThread();
     private final CommittedCommand command;
-    private final SeededRandom random;
+    private final byte[] seed;
     private final CommandEffects effects;
+    private @Nullable SeededRandom random;
     private boolean over;
 
     /** @param seed drawn when the command was proposed */
@@ -27,7 +29,7 @@ public final class AppliedContext implements CommandContext {
     public AppliedContext(CommittedCommand command, byte[] seed, CommandEffects effects) {
         this.effects = effects;
         this.command = command;
-        this.random = new SeededRandom(seed);
+        this.seed = seed;
     }
 
     void end() {
@@ -43,14 +45,16 @@ public final class AppliedContext implements CommandContext {
     @Override
     public Random random() {
         check();
+        if (random == null) {
+            random = new SeededRandom(seed);
+        }
         return random;
     }
 
     @Override
     public UUID uuid() {
-        check();
-        long high = random.nextLong() & ~0xf000L | 0x4000L;
-        long low = random.nextLong() & ~(0b11L << 62) | 1L << 63;
+        long high = random().nextLong() & ~0xf000L | 0x4000L;
+        long low = random().nextLong() & ~(0b11L << 62) | 1L << 63;
         return new UUID(high, low);
     }
 

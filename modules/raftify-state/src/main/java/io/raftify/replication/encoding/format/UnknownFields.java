@@ -85,7 +85,7 @@ public final class UnknownFields implements AutoCloseable {
     }
 
     public boolean isEmpty() {
-        return skipped.keySet().stream().allMatch(UnknownFields::isEmptyValue);
+        return skipped.isEmpty() || skipped.keySet().stream().allMatch(UnknownFields::isEmptyValue);
     }
 
     private static boolean isEmptyValue(String name) {
