@@ -175,7 +175,7 @@ final class Failover<T> {
                 return;
             }
             boolean paused = now - nextStart < 0;
-            next = paused || !inFlight.stream().allMatch(attempt -> attempt.isStalled(now)) ? null : nextAttempt(now);
+            next = paused || hasLiveAttempt(now) ? null : nextAttempt(now);
             if (inFlight.size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
                 Attempt oldest = inFlight.remove(0);
                 maybeApplied |= oldest.sent;
@@ -188,6 +188,15 @@ final class Failover<T> {
             members.using(next.member());
             next.send();
         }
+    }
+
+    private boolean hasLiveAttempt(long now) {
+        for (Attempt attempt : inFlight) {
+            if (!attempt.isStalled(now)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns null if every connection has the request already. */
@@ -256,7 +265,12 @@ final class Failover<T> {
     }
 
     private synchronized Fate fate() {
-        return maybeApplied || inFlight.stream().anyMatch(attempt -> attempt.sent) ? Fate.UNKNOWN : Fate.NOT_DONE;
+        for (Attempt attempt : inFlight) {
+            if (attempt.sent) {
+                return Fate.UNKNOWN;
+            }
+        }
+        return maybeApplied ? Fate.UNKNOWN : Fate.NOT_DONE;
     }
 
     private void report(Failed failed) {

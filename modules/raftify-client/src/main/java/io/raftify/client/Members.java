@@ -113,12 +113,22 @@ final class Members {
      * no calls while a listed address leads to another cluster.
      */
     List<Connection> usable() {
-        return listed.stream().anyMatch(Connection::leadsElsewhere) ? listed : probed();
+        return anyListed(Connection::leadsElsewhere) ? listed : probed();
     }
 
     /** The addresses to ask for reports. Even unusable ones show whether the client's cluster still runs, or was replaced. */
     List<Connection> probed() {
-        return listed.stream().anyMatch(Connection::isHealthy) ? listed : all;
+        return anyListed(Connection::isHealthy) ? listed : all;
+    }
+
+    /** Every call asks this, so it uses no stream. */
+    private boolean anyListed(Predicate<Connection> condition) {
+        for (Connection member : listed) {
+            if (condition.test(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Logs when requests leave the listed addresses. */

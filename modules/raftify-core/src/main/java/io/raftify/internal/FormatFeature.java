@@ -54,6 +54,8 @@ public enum FormatFeature {
     /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
 
+    private static final int HIGHEST_LEVEL = values()[values().length - 1].level;
+
     private final int level;
 
     FormatFeature(int level) {
@@ -62,8 +64,7 @@ public enum FormatFeature {
 
     /** The highest format level of this release. */
     public static int highestLevel() {
-        FormatFeature[] all = values();
-        return all[all.length - 1].level;
+        return HIGHEST_LEVEL;
     }
 
     /** The first format level with this feature. */

@@ -186,7 +186,7 @@ final class RemoteCaller {
 
         /** For how long after its start the command may be sent again. */
         private Duration resendPeriod() {
-            Duration twice = timeout.multipliedBy(2);
+            Duration twice = timeout.plus(timeout); // Duration.multipliedBy computes with BigDecimal.
             return twice.compareTo(MIN_RESEND_PERIOD) > 0 ? twice : MIN_RESEND_PERIOD;
         }
 
