@@ -1,0 +1,107 @@
+package io.raftify.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
+
+/** Keeps the bytes that a write allocates from growing unnoticed. {@code benchmarks/run-writes} shows them for each process. */
+@NullMarked
+@Tag("extended")
+class WriteAllocationTests {
+
+    /** The sum over three members, with the JVM options of the tests. Lower it when a change saves bytes. */
+    private static final long BYTES_PER_WRITE = 22_700;
+
+    private static final int ROUNDS = 20;
+    private static final int WRITES_PER_ROUND = 1_000;
+
+    @Test
+    void writeAllocatesAtMostATenthMoreThanRecorded(@TempDir Path directory) {
+        try (Members members = new Members(3, directory, Application.class).start()) {
+            List<Long> rounds = new ArrayList<>();
+            for (int round = 1; round <= ROUNDS; round++) {
+                rounds.add(bytesPerWrite(members, (long) round * WRITES_PER_ROUND));
+            }
+
+            System.out.println("Bytes per write: " + rounds);
+            // Class loading, snapshots and heartbeats only add bytes, so the lowest round is closest to the cost of a
+            // write.
+            assertThat(Collections.min(rounds))
+                    .as("the lowest of %s", rounds)
+                    .isPositive()
+                    .isLessThan(BYTES_PER_WRITE * 11 / 10);
+        }
+    }
+
+    private static long bytesPerWrite(Members members, long expectedCount) {
+        Counters leader = members.bean(members.leader(), Counters.class);
+        List<CompletableFuture<Long>> writes = new ArrayList<>(WRITES_PER_ROUND);
+        Map<Long, Long> before = bytesByThread();
+        for (int i = 0; i < WRITES_PER_ROUND; i++) {
+            writes.add(leader.add("visits"));
+        }
+        writes.forEach(CompletableFuture::join);
+        for (String id : members.ids()) {
+            assertThat(members.bean(id, Counters.class).count("visits")).isEqualTo(expectedCount);
+        }
+        long bytes = bytesByThread().entrySet().stream()
+                .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+                .sum();
+        return bytes / WRITES_PER_ROUND;
+    }
+
+    private static Map<Long, Long> bytesByThread() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        Map<Long, Long> bytes = new HashMap<>();
+        for (long thread : threads.getAllThreadIds()) {
+            bytes.put(thread, threads.getThreadAllocatedBytes(thread));
+        }
+        // A thread that has just ended has the value -1.
+        bytes.values().removeIf(allocated -> allocated < 0);
+        return bytes;
+    }
+
+    @EnableAutoConfiguration
+    @Import(Counters.class)
+    static class Application {}
+
+    static class Counters {
+
+        @ReplicatedState
+        private final Map<String, Long> counters = new HashMap<>();
+
+        /** A smaller state gets a digest after each command while the rate is low, so the bytes would depend on the machine. */
+        Counters() {
+            for (int i = 0; i < 3_000; i++) {
+                counters.put("unused-" + i, 0L);
+            }
+        }
+
+        @ReplicatedCommand("counters.add")
+        public CompletableFuture<Long> add(String name) {
+            return CompletableFuture.completedFuture(counters.merge(name, 1L, Long::sum));
+        }
+
+        @ReplicatedQuery
+        public long count(String name) {
+            return counters.getOrDefault(name, 0L);
+        }
+    }
+}
