@@ -55,6 +55,7 @@ final class TillCluster implements AutoCloseable {
 
     void start(List<String> options, long fee, String... ids) {
         List<String> arguments = new ArrayList<>(options);
+        arguments.add(EarlyClock.OPTION);
         arguments.add("--till.fee=" + fee);
         arguments.add("--raftify.determinism.check=warn");
         for (String id : ids) {
