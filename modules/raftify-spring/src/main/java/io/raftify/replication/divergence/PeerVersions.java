@@ -120,8 +120,8 @@ public final class PeerVersions {
 
     /** Members do not announce their release, but they have announced their build since preview 5. */
     public boolean runsPreview5OrLater(String peer) {
-        Optional<CodeVersion> theirs = versions.heard().getOrDefault(peer, Optional.empty());
-        return theirs.isPresent() && theirs.get().build() != 0;
+        CodeVersion theirs = of(peer, versions);
+        return theirs != null && theirs.build() != 0;
     }
 
     /** The fields whose digests some peer cannot compare. */
