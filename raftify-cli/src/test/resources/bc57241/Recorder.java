@@ -13,9 +13,9 @@ import java.util.*;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Wrote the archives beside this file. Compile it with Ledger and LocalCluster against the sample application of release
- * bc57241, run it in an empty directory, and zip each directory that it creates. sample-sources.zip is that release's
- * sample-app/src/main/java and application.yml, unchanged.
+ * Wrote the archives beside this file. Compile it with Ledger, LocalCluster, LocalMembers and FreePorts against the sample
+ * application of release bc57241, run it in an empty directory, and zip each directory that it creates. sample-sources.zip is
+ * that release's sample-app/src/main/java and application.yml, unchanged.
  */
 class Recorder {
 

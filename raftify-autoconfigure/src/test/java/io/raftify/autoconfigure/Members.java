@@ -4,23 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.actuate.Readiness;
-import io.raftify.member.FreePorts;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.testing.LocalMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Consumer;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -46,8 +39,8 @@ final class Members implements AutoCloseable {
     /** Needed by a member that is to {@link #crash}. */
     static final String NO_SHUTDOWN_SNAPSHOT = "raftify.snapshot.shutdown-timeout=0";
 
-    private final Map<String, Integer> ports = new LinkedHashMap<>();
-    private final Map<String, ConfigurableApplicationContext> contexts = new ConcurrentHashMap<>();
+    private final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
+    private final List<String> peers;
     private final Map<String, List<String>> ownProperties = new ConcurrentHashMap<>();
     private final Map<String, Class<?>> builds = new ConcurrentHashMap<>();
     private final Path directory;
@@ -58,10 +51,7 @@ final class Members implements AutoCloseable {
         this.directory = directory;
         this.application = application;
         this.properties = List.of(properties);
-        List<Integer> free = FreePorts.find(size);
-        for (int i = 0; i < size; i++) {
-            ports.put("n" + (i + 1), free.get(i));
-        }
+        this.peers = LocalMembers.ids(size);
     }
 
     /** Which build of the application a member runs when it is started next. */
@@ -77,7 +67,7 @@ final class Members implements AutoCloseable {
 
     Members start() {
         try {
-            together(ports.keySet(), this::start);
+            LocalMembers.together(peers, this::start);
         } catch (RuntimeException notAllStarted) {
             // Those that did start would hold ports and directories until the JVM ends.
             close();
@@ -88,7 +78,7 @@ final class Members implements AutoCloseable {
 
     /** Some members, beside each other: one alone would wait for the others. */
     Members startOnly(String... ids) {
-        together(List.of(ids), this::start);
+        LocalMembers.together(List.of(ids), this::start);
         return this;
     }
 
@@ -100,23 +90,16 @@ final class Members implements AutoCloseable {
                 all.add(name + "=" + value);
             }
         });
-        all.add("raftify.node-id=" + id);
-        all.add("raftify.data-dir=" + directory.resolve(id));
         all.add("raftify.cluster.name=test");
-        ports.forEach((peer, port) -> all.add("raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(builds.getOrDefault(id, application))
+        List<String> options = all.stream().map(each -> "--" + each).toList();
+        SpringApplicationBuilder builder = new SpringApplicationBuilder(builds.getOrDefault(id, application))
                 .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .run(all.stream().map(each -> "--" + each).toArray(String[]::new));
-        contexts.put(id, context);
-        return context;
+                .registerShutdownHook(false);
+        return members.start(id, () -> builder.run(members.arguments(id, directory.resolve(id), peers, options)));
     }
 
     void stop(String id) {
-        ConfigurableApplicationContext context = contexts.remove(id);
-        if (context != null) {
-            context.close();
-        }
+        members.stop(id);
     }
 
     /** Stops a member without the steps of a graceful shutdown. */
@@ -133,7 +116,7 @@ final class Members implements AutoCloseable {
     }
 
     <T> T bean(String id, Class<T> type) {
-        return contexts.get(id).getBean(type);
+        return members.context(id).getBean(type);
     }
 
     NodeStatus status(String id) {
@@ -147,7 +130,7 @@ final class Members implements AutoCloseable {
 
     /** Those that run. */
     List<String> ids() {
-        return ports.keySet().stream().filter(contexts::containsKey).toList();
+        return peers.stream().filter(members::contains).toList();
     }
 
     /** Waits for one that leads. */
@@ -163,25 +146,9 @@ final class Members implements AutoCloseable {
         return ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
     }
 
-    /** Who leads goes last: with others still there, it would wait for one of them to take over. */
     @Override
     public void close() {
-        contexts.keySet().stream()
-                .sorted(Comparator.comparing(id -> status(id).leading()))
-                .toList()
-                .forEach(this::stop);
-    }
-
-    /** Each on a thread of its own: a member that starts waits for others. */
-    private static void together(Collection<String> ids, Consumer<String> action) {
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            CompletableFuture.allOf(ids.stream()
-                            .map(id -> CompletableFuture.runAsync(() -> action.accept(id), threads))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
-        } finally {
-            threads.shutdown();
-        }
+        members.stopLeaderLast(
+                context -> context.getBean(RaftNode.class).status().leading());
     }
 }

@@ -3,9 +3,9 @@ package io.raftify.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.member.FreePorts;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftNode;
+import io.raftify.testing.LocalMembers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -15,10 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +36,7 @@ class LeaderChangeTests {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final ConditionFactory PATIENTLY = await().atMost(TIMEOUT);
 
-    private static List<ConfigurableApplicationContext> members;
+    private static final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
 
     private final List<BackupSchedule> schedules = new ArrayList<>();
 
@@ -47,28 +45,21 @@ class LeaderChangeTests {
 
     @BeforeAll
     static void startMembers(@TempDir Path directory) {
-        List<Integer> ports = FreePorts.find(2);
-        List<CompletableFuture<ConfigurableApplicationContext>> starting = IntStream.range(0, 2)
-                .mapToObj(member -> new SpringApplicationBuilder(
-                                BackupJobTests.Application.class, BackupJobTests.Counter.class)
-                        .web(WebApplicationType.NONE)
-                        .registerShutdownHook(false)
-                        .properties(
-                                "raftify.node-id=n" + member,
-                                "raftify.cluster.name=shop",
-                                "raftify.data-dir=" + directory.resolve("n" + member),
-                                "raftify.proposal.timeout=60s",
-                                "raftify.cluster.peers.n0=127.0.0.1:" + ports.get(0),
-                                "raftify.cluster.peers.n1=127.0.0.1:" + ports.get(1)))
-                .map(application -> CompletableFuture.supplyAsync(application::run, task -> new Thread(task).start()))
-                .toList();
-        members = starting.stream().map(CompletableFuture::join).toList();
-        members.get(0).getBean(BackupJobTests.Counter.class).increment();
+        List<String> ids = List.of("n0", "n1");
+        List<String> options = List.of("--raftify.cluster.name=shop", "--raftify.proposal.timeout=60s");
+        LocalMembers.together(ids, id -> {
+            SpringApplicationBuilder builder = new SpringApplicationBuilder(
+                            BackupJobTests.Application.class, BackupJobTests.Counter.class)
+                    .web(WebApplicationType.NONE)
+                    .registerShutdownHook(false);
+            members.start(id, () -> builder.run(members.arguments(id, directory.resolve(id), ids, options)));
+        });
+        members.context("n0").getBean(BackupJobTests.Counter.class).increment();
     }
 
     @AfterAll
     static void stopMembers() {
-        members.forEach(ConfigurableApplicationContext::close);
+        members.close();
     }
 
     @AfterEach
@@ -118,7 +109,7 @@ class LeaderChangeTests {
 
         for (int round = 0; round < 30; round++) {
             lead(round % 2);
-            members.get(0).getBean(BackupJobTests.Counter.class).increment();
+            members.context("n0").getBean(BackupJobTests.Counter.class).increment();
             AtomicInteger listings = stores.get(round % 2).listings;
             int before = listings.get();
             PATIENTLY.pollInterval(Duration.ofMillis(1)).until(() -> listings.get() > before);
@@ -129,7 +120,7 @@ class LeaderChangeTests {
     }
 
     private static RaftNode node(int member) {
-        return members.get(member).getBean(RaftNode.class);
+        return members.context("n" + member).getBean(RaftNode.class);
     }
 
     private static void lead(int member) {

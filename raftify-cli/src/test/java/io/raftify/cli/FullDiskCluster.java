@@ -11,13 +11,13 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
-import io.raftify.member.FreePorts;
 import io.raftify.node.DiskFullException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.storage.SmallDisk;
+import io.raftify.testing.LocalMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Applications with a stored map, each on a small disk of its own. */
@@ -40,7 +41,7 @@ import org.springframework.context.annotation.Bean;
 final class FullDiskCluster {
 
     private final Map<String, SmallDisk> disks = new TreeMap<>();
-    private final Map<String, WebMember> members = new TreeMap<>();
+    private final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
     private final List<String> properties = new ArrayList<>(List.of(
             "server.port=0",
             "server.shutdown=immediate",
@@ -53,25 +54,19 @@ final class FullDiskCluster {
 
     void start(Path root, int size, int diskMegabytes, String... settings) throws Exception {
         properties.addAll(List.of(settings));
-        for (int port : FreePorts.find(size)) {
-            String name = "n" + (disks.size() + 1);
+        for (String name : LocalMembers.ids(size)) {
             disks.put(name, SmallDisk.mount(root.resolve(name), diskMegabytes));
-            properties.add("raftify.cluster.peers." + name + "=127.0.0.1:" + port);
         }
         disks.keySet().forEach(this::start);
         eventually().ignoreExceptions().until(() -> orders().size() == 0);
     }
 
-    void start(String name, String... arguments) {
-        members.put(
-                name,
-                new WebMember(new SpringApplicationBuilder(Application.class)
-                        .registerShutdownHook(false)
-                        .properties(properties.toArray(String[]::new))
-                        .properties(
-                                "raftify.node-id=" + name,
-                                "raftify.data-dir=" + disk(name).directory().resolve("data"))
-                        .run(arguments)));
+    void start(String name, String... options) {
+        Path dataDir = disk(name).directory().resolve("data");
+        SpringApplicationBuilder builder = new SpringApplicationBuilder(Application.class)
+                .registerShutdownHook(false)
+                .properties(properties.toArray(String[]::new));
+        members.start(name, () -> builder.run(members.arguments(name, dataDir, disks.keySet(), List.of(options))));
     }
 
     void restart(String name, String... arguments) {
@@ -88,12 +83,12 @@ final class FullDiskCluster {
     }
 
     WebMember member(String name) {
-        return Objects.requireNonNull(members.get(name));
+        return new WebMember(members.context(name));
     }
 
     List<RaftNode> nodes() {
-        return members.values().stream()
-                .map(member -> member.context().getBean(RaftNode.class))
+        return disks.keySet().stream()
+                .map(name -> members.context(name).getBean(RaftNode.class))
                 .toList();
     }
 
@@ -139,7 +134,7 @@ final class FullDiskCluster {
     }
 
     void close() throws Exception {
-        members.values().forEach(WebMember::close);
+        members.close();
         for (SmallDisk disk : disks.values()) {
             disk.close();
         }

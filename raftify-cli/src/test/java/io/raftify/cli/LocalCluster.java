@@ -1,14 +1,11 @@
 package io.raftify.cli;
 
 import io.raftify.node.RaftNode;
+import io.raftify.testing.LocalMembers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -29,18 +26,16 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private final Map<String, CompletableFuture<ConfigurableApplicationContext>> members = new TreeMap<>();
+    private final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
 
     /** @param directory holds one data directory per member */
     LocalCluster(Class<?> application, Path directory, List<Integer> ports, String... properties) {
+        List<String> options = new ArrayList<>(List.of(properties));
+        options.add("--server.port=0");
+        options.add("--spring.grpc.server.enabled=false");
+        IDS.forEach(id -> members.usePort(id, ports.get(IDS.indexOf(id))));
         for (String id : IDS) {
-            List<String> arguments = new ArrayList<>(List.of(properties));
-            arguments.add("--raftify.node-id=" + id);
-            arguments.add("--raftify.data-dir=" + directory.resolve(id));
-            arguments.add("--server.port=0");
-            arguments.add("--spring.grpc.server.enabled=false");
-            IDS.forEach(peer ->
-                    arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + ports.get(IDS.indexOf(peer))));
+            String[] arguments = members.arguments(id, directory.resolve(id), IDS, options);
             CompletableFuture<Boolean> loggingReady = new CompletableFuture<>();
             SpringApplicationBuilder builder = new SpringApplicationBuilder(
                             new DefaultResourceLoader(application.getClassLoader()), application)
@@ -48,28 +43,19 @@ final class LocalCluster implements AutoCloseable {
                     .initializers(context -> loggingReady.complete(true))
                     .registerShutdownHook(false);
             // A member waits for a leader at startup, but logging must not be initialized by two threads at once.
-            members.put(
-                    id,
-                    CompletableFuture.supplyAsync(
-                            () -> builder.run(arguments.toArray(String[]::new)), task -> new Thread(task).start()));
-            CompletableFuture.anyOf(loggingReady, members.get(id)).join();
+            CompletableFuture<?> started = members.startInBackground(id, () -> builder.run(arguments));
+            CompletableFuture.anyOf(loggingReady, started).join();
         }
     }
 
     /** Waits until the member has started. */
     ConfigurableApplicationContext member(String id) {
-        return members.get(id).join();
+        return members.context(id);
     }
 
     @Override
     public void close() {
-        members.values().stream()
-                .map(member -> member.exceptionally(failed -> null).join())
-                .filter(Objects::nonNull)
-                .filter(ConfigurableApplicationContext::isActive)
-                .collect(Collectors.partitioningBy(
-                        member -> member.getBean(RaftNode.class).status().leading()))
-                .values()
-                .forEach(group -> group.forEach(ConfigurableApplicationContext::close));
+        members.stopLeaderLast(member ->
+                member.isActive() && member.getBean(RaftNode.class).status().leading());
     }
 }

@@ -3,15 +3,14 @@ package io.raftify.compatibility;
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.member.FreePorts;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
+import io.raftify.testing.LocalMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +29,8 @@ final class LocalCluster implements AutoCloseable {
 
     private final Path directory;
     private final Class<?> source;
-    private final Map<String, String> addresses = new HashMap<>();
+    private final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
     private final Map<String, RaftNode> nodes = new HashMap<>();
-    private final Map<String, CompletableFuture<ConfigurableApplicationContext>> contexts = new LinkedHashMap<>();
 
     /** Runs the ledger application. */
     LocalCluster(Path directory) {
@@ -46,21 +44,18 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns once the member runs. Its application finishes starting in the background, since that waits for a leader. */
     void start(String id, List<String> peers, String... options) {
-        List<String> arguments = new ArrayList<>(List.of(options));
-        arguments.add("--raftify.node-id=" + id);
-        arguments.add("--raftify.data-dir=" + directory.resolve(id));
-        arguments.add("--raftify.proposal.timeout=60s");
-        arguments.add("--raftify.read.timeout=60s");
-        peers.forEach(peer -> arguments.add("--raftify.cluster.peers." + peer + "=" + address(peer)));
+        List<String> all = new ArrayList<>(List.of(options));
+        all.add("--raftify.proposal.timeout=60s");
+        all.add("--raftify.read.timeout=60s");
+        String[] arguments = members.arguments(id, directory.resolve(id), peers, all);
         CompletableFuture<RaftNode> created = new CompletableFuture<>();
         SpringApplication application =
                 new SpringApplication(new DefaultResourceLoader(source.getClassLoader()), source);
         application.addInitializers((GenericApplicationContext context) -> context.registerBean(
                 SmartInitializingSingleton.class, () -> () -> created.complete(context.getBean(RaftNode.class))));
-        CompletableFuture<ConfigurableApplicationContext> started = CompletableFuture.supplyAsync(
-                        () -> application.run(arguments.toArray(String[]::new)), task -> new Thread(task, id).start())
+        CompletableFuture<ConfigurableApplicationContext> started = members.startInBackground(
+                        id, () -> application.run(arguments))
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        contexts.put(id, started);
         await().atMost(TIMEOUT)
                 .until(() -> started.isDone()
                         || (created.isDone() && created.join().status().role() != Role.STOPPED));
@@ -69,11 +64,11 @@ final class LocalCluster implements AutoCloseable {
 
     /** Stops a member gracefully. It can be started again. */
     void stop(String id) {
-        requireNonNull(contexts.remove(id)).join().close();
+        members.stop(id);
     }
 
     String address(String id) {
-        return addresses.computeIfAbsent(id, unused -> "127.0.0.1:" + FreePorts.one());
+        return members.address(id);
     }
 
     RaftNode node(String id) {
@@ -82,7 +77,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Waits until the application has started. */
     ConfigurableApplicationContext context(String id) {
-        return requireNonNull(contexts.get(id)).join();
+        return members.context(id);
     }
 
     /** Returns the member's bean once it answers linearizable queries. */
@@ -97,9 +92,6 @@ final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        CompletableFuture.allOf(contexts.values().stream()
-                        .map(started -> started.thenAccept(ConfigurableApplicationContext::close))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
+        members.close();
     }
 }
