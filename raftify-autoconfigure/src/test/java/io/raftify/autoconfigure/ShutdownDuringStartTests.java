@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.JavaProcess;
 import io.raftify.testing.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,18 +121,17 @@ class ShutdownDuringStartTests {
     /** Sends SIGTERM once the application has logged a text, and returns all of its output. */
     private String terminateAt(String text, String... settings) throws Exception {
         Path log = directory.resolve("log");
-        Process process = Processes.java(List.of("-XX:TieredStopAtLevel=1"), Application.class, arguments(settings))
-                .redirectOutput(log.toFile())
-                .start();
-        try {
+        ProcessBuilder java =
+                Processes.java(List.of("-XX:TieredStopAtLevel=1"), Application.class, arguments(settings));
+        try (JavaProcess process = new JavaProcess(log, PATIENCE).start(java)) {
             await().atMost(PATIENCE)
                     .until(() -> !process.isAlive() || Files.readString(log).contains(text));
             assertThat(Files.readString(log)).contains(text);
-            process.destroy();
-            assertThat(process.waitFor(30, TimeUnit.SECONDS)).as("has exited").isTrue();
+            process.terminate();
+            assertThat(process.exitsWithin(Duration.ofSeconds(30)))
+                    .as("has exited")
+                    .isTrue();
             return Files.readString(log);
-        } finally {
-            process.destroyForcibly();
         }
     }
 

@@ -14,9 +14,9 @@ import io.raftify.client.wire.StatusRequest;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.storage.DurableFiles;
+import io.raftify.testing.Processes;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,18 +154,12 @@ class TableSizesTests {
     }
 
     /** Of Spring, the packaged command line includes only the core. */
-    private static String statusWithoutSpring(Path directory) throws IOException {
+    private static String statusWithoutSpring(Path directory) throws IOException, InterruptedException {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.contains("springframework") || entry.contains("spring-core"))
                 .collect(Collectors.joining(File.pathSeparator));
-        ProcessBuilder java = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        Raftify.class.getName(),
-                        "status",
-                        directory.toString())
-                .redirectErrorStream(true);
-        java.environment().put("CLASSPATH", classPath);
-        return new String(java.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        ProcessBuilder java = Processes.java(List.of(), classPath, Raftify.class, List.of("status", directory));
+        return Processes.run(java, Duration.ofMinutes(5)).output();
     }
 
     static class Archives {

@@ -51,6 +51,17 @@ public final class Processes {
         return new ProcessBuilder(command).redirectErrorStream(true);
     }
 
+    /** A JVM that starts quickly, at the cost of peak speed. Its class path is in {@code CLASSPATH}, as {@link SharedClasses} requires. */
+    public static ProcessBuilder quickJava(List<String> options, String classPath, String main, List<?> arguments) {
+        List<String> command = new ArrayList<>(List.of(jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(options);
+        command.add(main);
+        arguments.forEach(argument -> command.add(argument.toString()));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("CLASSPATH", classPath);
+        return builder;
+    }
+
     /** Runs a process until it exits. After the timeout, kills it and fails with its output. */
     public static Exited run(ProcessBuilder builder, Duration timeout) throws IOException, InterruptedException {
         Path file = Files.createTempFile("process", ".log");

@@ -6,7 +6,6 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -48,14 +47,7 @@ final class Jvm {
     }
 
     static ProcessBuilder command(List<Path> classPath, List<String> options, String main, List<String> arguments) {
-        List<String> command =
-                new ArrayList<>(List.of(Processes.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(options);
-        command.add(main);
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("CLASSPATH", join(classPath));
-        return builder;
+        return Processes.quickJava(options, join(classPath), main, arguments);
     }
 
     /** Returns whether the process exited with 0 within 20 minutes. */

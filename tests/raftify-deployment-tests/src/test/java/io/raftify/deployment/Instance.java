@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
 import io.raftify.testing.JavaProcess;
+import io.raftify.testing.Processes;
 import io.raftify.testing.SharedClasses;
 import java.io.File;
 import java.io.IOException;
@@ -54,20 +55,16 @@ final class Instance {
     /** @param further properties of this run alone */
     void start(Build next, String... further) {
         build = next;
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dsun.net.httpserver.nodelay=true",
-                "com.example.ledger.LedgerApplication",
-                "--ledger.port=" + port));
-        Stream.concat(properties.stream(), Stream.of(further)).forEach(property -> command.add("--" + property));
+        List<String> arguments = new ArrayList<>(List.of("--ledger.port=" + port));
+        Stream.concat(properties.stream(), Stream.of(further)).forEach(property -> arguments.add("--" + property));
         if (next.has(Edit.SETTING)) {
-            command.add("--ledger.note-suffix=:SETTING");
+            arguments.add("--ledger.note-suffix=:SETTING");
         }
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("CLASSPATH", libraries() + File.pathSeparator + next.classes());
+        ProcessBuilder builder = Processes.quickJava(
+                List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true"),
+                libraries() + File.pathSeparator + next.classes(),
+                "com.example.ledger.LedgerApplication",
+                arguments);
         SharedClasses.start(process, builder);
         inRotation = true;
     }

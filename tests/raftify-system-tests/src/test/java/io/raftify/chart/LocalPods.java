@@ -129,20 +129,14 @@ final class LocalPods implements AutoCloseable {
         for (JsonNode mount : container.path("volumeMounts")) {
             fill(Path.of(root + mount.path("mountPath").asString()), mount, name, template, root);
         }
-        ProcessBuilder java = new ProcessBuilder(
-                Processes.jdkTool("java"),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djdk.net.hosts.file=" + hosts(),
-                "-Djava.io.tmpdir=" + root.resolve("tmp"),
-                "-cp",
-                Stream.of(Processes.classPath().split(File.pathSeparator, -1))
-                        .filter(entry -> !entry.endsWith("test-classes"))
-                        .collect(Collectors.joining(File.pathSeparator)),
+        String classPath = Stream.of(Processes.classPath().split(File.pathSeparator, -1))
+                .filter(entry -> !entry.endsWith("test-classes"))
+                .collect(Collectors.joining(File.pathSeparator));
+        ProcessBuilder java = Processes.quickJava(
+                List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts(), "-Djava.io.tmpdir=" + root.resolve("tmp")),
+                classPath,
                 "io.raftify.sample.SampleApplication",
-                "--raftify.transport.bind-address=127.0.0.1",
-                "--spring.grpc.server.address=127.0.0.1");
+                List.of("--raftify.transport.bind-address=127.0.0.1", "--spring.grpc.server.address=127.0.0.1"));
         for (JsonNode variable : container.path("env")) {
             String value = variable.path("value").asString(name).replace("$(POD_NAME)", name);
             java.environment().put(variable.path("name").asString(), localize(value, name, template, root));

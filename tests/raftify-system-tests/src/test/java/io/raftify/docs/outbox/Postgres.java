@@ -3,10 +3,12 @@ package io.raftify.docs.outbox;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +54,7 @@ final class Postgres {
     void create() throws IOException, InterruptedException {
         Path passwordFile = Files.writeString(directory.resolve("password"), password);
         if (ROOT) {
-            Programs.run(List.of("chown", "-R", ACCOUNT, directory.toString()));
+            execute(List.of("chown", "-R", ACCOUNT, directory.toString()));
         }
         run("initdb", "--no-sync", "--no-locale", "--username=shop", "--auth=password", "--pwfile=" + passwordFile);
         start();
@@ -87,6 +89,12 @@ final class Postgres {
         List<String> command = new ArrayList<>(ROOT ? List.of("runuser", "-u", ACCOUNT, "--") : List.of());
         command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data));
         command.addAll(List.of(arguments));
-        Programs.run(command);
+        execute(command);
+    }
+
+    private static void execute(List<String> command) throws IOException, InterruptedException {
+        File temporary = new File(System.getProperty("java.io.tmpdir"));
+        Processes.run(new ProcessBuilder(command).directory(temporary), Duration.ofMinutes(2))
+                .successfully();
     }
 }

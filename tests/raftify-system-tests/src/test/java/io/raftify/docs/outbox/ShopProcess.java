@@ -39,8 +39,8 @@ final class ShopProcess {
                 "--raftify.snapshot.entries=500",
                 "--raftify.effects.drain-timeout=3s"));
         arguments.addAll(settings);
-        builder = Processes.java(
-                List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), ShopApplication.class, arguments);
+        builder = Processes.quickJava(
+                List.of("-Xmx256m"), Processes.classPath(), ShopApplication.class.getName(), arguments);
         process = new JavaProcess(log, Duration.ofMinutes(2));
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(Duration.ofSeconds(5));
