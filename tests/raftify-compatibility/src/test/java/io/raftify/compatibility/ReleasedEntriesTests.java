@@ -89,7 +89,7 @@ class ReleasedEntriesTests {
 
     @Test
     void upgradedLeaderComputesWhatItsFollowersOfPreview5Compute() throws Exception {
-        List<Path> released = withApplication(ReleaseBuild.of(Release.PREVIEW_5).applicationClassPath());
+        List<Path> released = withApplication(ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath());
         Path work = Files.createDirectories(WORK.resolve("mixed"));
         List<MemberProcess> members = LocalCluster.MEMBERS.stream()
                 .map(id -> new MemberProcess(id, work))
