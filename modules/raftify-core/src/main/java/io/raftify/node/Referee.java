@@ -70,6 +70,9 @@ public interface Referee
 
         long commitIndex();
 
+        /** Tells the followers the commit index now, and not with the next entry or heartbeat. Does not block. */
+        void announceCommit();
+
         /** The last entry in the log on disk. */
         long storedIndex();
 

@@ -33,6 +33,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reads {
 
+    /** Joins a round for its heartbeats alone. If the round fails, the regular heartbeats take its place. */
+    private static final ReadRounds.Waiter HEARTBEATS = new ReadRounds.Waiter() {
+        @Override
+        public boolean isFollower() {
+            return true;
+        }
+
+        @Override
+        public void index(long index, long askedAt) {}
+
+        @Override
+        public void failed(String reason) {}
+    };
+
     private final String self;
     private final Consensus consensus;
     private final MemberTransport transport;
@@ -124,6 +138,11 @@ public final class Reads {
                 }
             });
         }
+    }
+
+    /** Makes the engine send heartbeats, which carry the commit index. Does not block. */
+    public void sendHeartbeats() {
+        rounds.join(HEARTBEATS);
     }
 
     /** Another member asks, because it believes that this one leads. Does not block. */

@@ -160,7 +160,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
 
         this.standbyHost =
-                new StandbyHost(context, consensus, apply, snapshots, peers, calls.commands(), changes.transfer());
+                new StandbyHost(context, consensus, apply, snapshots, peers, calls, changes.transfer());
         this.view = new StatusView(
                 context,
                 consensus,

@@ -1,5 +1,7 @@
 package io.raftify.member.standby;
 
+import io.raftify.member.calls.CallParts;
+import io.raftify.member.calls.Reads;
 import com.google.protobuf.ByteString;
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
@@ -58,6 +60,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     private final PeerProbe probe;
     private final LeadershipTransfer transfer;
     private final Calls commands;
+ private final Reads reads;
     private final StandbyCalls calls;
 
     private final ReentrantLock working = new ReentrantLock();
@@ -69,8 +72,8 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
             ApplyParts apply,
             Snapshots snapshots,
             PeerParts parts,
-            Calls commands,
-            LeadershipTransfer transfer) {
+            CallParts callParts,
+ LeadershipTransfer transfer) {
         this.context = context;
         this.consensus = consensus;
         this.apply = apply;
@@ -80,7 +83,8 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
         this.members = parts.members();
         this.probe = parts.probe();
         this.transfer = transfer;
-        this.commands = commands;
+        this.commands = callParts.commands();
+ this.reads = callParts.reads();
         this.calls = new StandbyCalls(context.settings(), applier, peers);
     }
 
@@ -175,6 +179,11 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     @Override
     public long commitIndex() {
         return consensus.latestCommitIndex();
+    }
+
+    @Override
+    public void announceCommit() {
+        reads.sendHeartbeats();
     }
 
     @Override

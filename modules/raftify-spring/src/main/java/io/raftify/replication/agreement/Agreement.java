@@ -75,6 +75,9 @@ public final class Agreement {
     /** A voter that could not lead is not asked again for this part of an election timeout. */
     private static final int HAND_OVERS_PER_TIMEOUT = 4;
 
+    /** The calls that a switch has delayed get the disk and the processor for this many election timeouts, before a snapshot does. */
+    private static final int TIMEOUTS_BEFORE_OWED_SNAPSHOT = 2;
+
     /** What the shell does with the next committed entry. */
     public enum Next {
         APPLY,
@@ -199,6 +202,9 @@ public final class Agreement {
 
     /** Whether a switch to this build has relied on this member's replay. The member stores its state once it has caught up. */
     private boolean owesSnapshot;
+
+    /** When this member has read the last switch. */
+    private long switchedAt;
 
     /** For each peer that wants a copy, the index that the copy must have reached. */
     private final Map<String, Long> copyRequests = new LinkedHashMap<>();
@@ -708,6 +714,7 @@ public final class Agreement {
             replaceBuild(successor);
             switches = new SwitchAttempts(electionTimeout);
             owesSnapshot = successor == build && stored < lastCommand;
+            switchedAt = now;
         }
         lastSeal = new Seal(seal.mark(), seal.digest(), successor);
         heldAfter = markHolds ? seal.mark() : NEVER;
@@ -786,7 +793,7 @@ public final class Agreement {
         if (standing == CONFIRMED && stored < lastCommand && !storing && isSnapshotNeededForSwitch()) {
             snapshotDue = true;
         }
-        if (owesSnapshot && isCurrent()) {
+        if (owesSnapshot && isCurrent() && now - switchedAt >= TIMEOUTS_BEFORE_OWED_SNAPSHOT * electionTimeout) {
             owesSnapshot = false;
             snapshotDue |= standing == CONFIRMED && !storing;
         }
@@ -1292,7 +1299,7 @@ public final class Agreement {
         if (leads() && storing) {
             mustStore = false;
         }
-        postponed |= wait == Wait.SWITCH || wait == Wait.REPORTS;
+        postponed |= wait == Wait.SWITCH || wait == Wait.SEAL || wait == Wait.REPORTS;
         handingOver = false;
         recounting = false;
     }
@@ -1351,7 +1358,8 @@ public final class Agreement {
             boolean safe = deciding() == NONE
                     || count(current, voter -> hasOnDisk(voter, build) && isUsableBy(build, voter)) >= quorum();
             seal(safe ? Purpose.SWITCH : Purpose.ON_REQUEST, false);
-            return Wait.SWITCH;
+            // Followers write a snapshot when they hear of a wait for the switch, which is of no use once it is safe.
+            return safe ? Wait.SEAL : Wait.SWITCH;
         }
         // This member may have been elected for a switch, and may only lack the reports that allow it.
         boolean informed = postponed || knowsAllVoters(current);

@@ -255,6 +255,9 @@ final class Shell {
         copier.givesUp(rules.cannotCopy());
         Wait waited = wait;
         publish();
+        if (waited != wait) {
+            log.debug("The cluster now waits for {}", wait);
+        }
         actions.forEach(this::perform);
         if (sealed || before != rules.standing() || waited != wait || !actions.isEmpty()) {
             wake.run();

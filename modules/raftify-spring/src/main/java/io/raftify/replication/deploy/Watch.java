@@ -47,6 +47,7 @@ final class Watch {
     private Wait waited = Wait.LEADER;
     private long comparedAt = System.nanoTime();
     private long lastCommand;
+ private long announcedCommit;
     private long idleSince = System.nanoTime();
     private StandingReport announced = StandingReport.getDefaultInstance();
 
@@ -128,6 +129,7 @@ final class Watch {
         }
         passOnWishes(now);
         shell.checkStore(now);
+ announceCommit();
         if (lastCommand != exposure.lastCommand()) {
             lastCommand = exposure.lastCommand();
             idleSince = now;
@@ -139,6 +141,14 @@ final class Watch {
         if (waited != shell.waitsFor()) {
             waited = shell.waitsFor();
             waitingSince = now;
+        }
+    }
+
+    /** While commands pause, no further entry carries the commit index. Each step of a switch would then wait for a heartbeat. */
+    private void announceCommit() {
+        if (shell.ledTerm() != 0 && !shell.takesCommands() && announcedCommit != shell.member.commitIndex()) {
+            announcedCommit = shell.member.commitIndex();
+            shell.member.announceCommit();
         }
     }
 
