@@ -159,8 +159,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
 
-        this.standbyHost =
-                new StandbyHost(context, consensus, apply, snapshots, peers, calls, changes.transfer());
+        this.standbyHost = new StandbyHost(context, consensus, apply, snapshots, peers, calls, changes.transfer());
         this.view = new StatusView(
                 context,
                 consensus,

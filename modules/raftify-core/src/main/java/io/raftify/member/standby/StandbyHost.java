@@ -1,13 +1,13 @@
 package io.raftify.member.standby;
 
-import io.raftify.member.calls.CallParts;
-import io.raftify.member.calls.Reads;
 import com.google.protobuf.ByteString;
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.apply.Parking;
 import io.raftify.member.apply.Snapshots;
+import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
+import io.raftify.member.calls.Reads;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.dedup.ExactlyOnce;
@@ -60,7 +60,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     private final PeerProbe probe;
     private final LeadershipTransfer transfer;
     private final Calls commands;
- private final Reads reads;
+    private final Reads reads;
     private final StandbyCalls calls;
 
     private final ReentrantLock working = new ReentrantLock();
@@ -73,7 +73,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
             Snapshots snapshots,
             PeerParts parts,
             CallParts callParts,
- LeadershipTransfer transfer) {
+            LeadershipTransfer transfer) {
         this.context = context;
         this.consensus = consensus;
         this.apply = apply;
@@ -84,7 +84,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
         this.probe = parts.probe();
         this.transfer = transfer;
         this.commands = callParts.commands();
- this.reads = callParts.reads();
+        this.reads = callParts.reads();
         this.calls = new StandbyCalls(context.settings(), applier, peers);
     }
 

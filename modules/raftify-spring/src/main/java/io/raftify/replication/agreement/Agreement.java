@@ -973,7 +973,13 @@ public final class Agreement {
         boolean serves = waitsFor() == Wait.NOTHING;
         return Comparator.comparing((Report peer) -> stalled.contains(peer.member()))
                 .thenComparing(peer -> peer.build() != deciding())
+                .thenComparing(this::isFollowerNotWorthWaitingFor)
                 .thenComparing(peer -> (peer.waitsFor() != null) == serves);
+    }
+
+    /** A follower can be seconds behind, as after its start. The copy of a small state stalls the leader for much less. */
+    private boolean isFollowerNotWorthWaitingFor(Report peer) {
+        return canHold && peer.waitsFor() == null && peer.sealedMark() < lastSeal.mark();
     }
 
     private static boolean isUsableBy(long build, Report peer) {

@@ -43,6 +43,9 @@ public final class QueryCaller {
     private static final Duration LEAST = Duration.ofMillis(1);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** Paces the checks of whether a waiting query should go to the leader. */
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
     /** In place of a query's result, if the state has to be confirmed first. */
     private static final Object IN_DOUBT = new Object();
 
@@ -126,7 +129,7 @@ public final class QueryCaller {
     private CompletableFuture<@Nullable Object> start(Read read, Reading<Throwable> query) {
         boolean toLeader = read.prefersLeader();
         return Waiting.then(toLeader ? AS_IT_STANDS : read.fresh(), read.executor, (fresh, unavailable) -> {
-            if (toLeader || read.prefersLeader()) {
+            if (toLeader || read.diverted || read.prefersLeader()) {
                 return Waiting.blocking(() -> read.answer(query));
             }
             if (unavailable != null) {
@@ -148,7 +151,10 @@ public final class QueryCaller {
         private final ObservedCall observed;
 
         /** Null if the query must be answered here. */
-        private @Nullable MethodInvocation forwardable;
+        private volatile @Nullable MethodInvocation forwardable;
+
+        /** Whether the last wait was ended, so that the leader can answer instead. */
+        private volatile boolean diverted;
 
         /** The library's commands have the same effect in every build. */
         private final boolean ofLibrary;
@@ -166,26 +172,33 @@ public final class QueryCaller {
             this.observed = ObservedCall.ofQuery(names.computeIfAbsent(method, naming), observers);
         }
 
+        /** Waits for the state, unless the leader answers. */
         @Nullable Object answer(Reading<Throwable> query) throws Throwable {
-            Reading<Throwable> ofLeader;
-            try {
-                ofLeader = prepare();
-            } catch (RuntimeException unavailable) {
-                throw failed(unavailable);
-            }
-            return ofLeader == null ? run(query) : finish(ofLeader);
+            return finish(() -> answerHereOrByLeader(query, false));
         }
 
-        /** Returns the leader's answer, or null once the state here is fresh enough. */
-        private @Nullable Reading<Throwable> prepare() {
-            Reading<Throwable> ofLeader = askLeader();
-            try {
-                if (ofLeader == null) {
-                    Waiting.await(fresh(), timeout, ReadUnavailableException::new);
+        /** The same, once the state here is fresh enough. */
+        @Nullable Object run(Reading<Throwable> query) throws Throwable {
+            return finish(() -> answerHereOrByLeader(query, true));
+        }
+
+        private @Nullable Object answerHereOrByLeader(Reading<Throwable> query, boolean isFresh) throws Throwable {
+            for (boolean waits = !isFresh; ; waits = true) {
+                diverted = false;
+                Reading<Throwable> ofLeader = waits ? askLeader() : null;
+                if (ofLeader != null) {
+                    return ofLeader.run();
                 }
-                return ofLeader;
-            } catch (ReadUnavailableException unavailable) {
-                return askLeaderInsteadOf(unavailable);
+                try {
+                    if (waits) {
+                        Waiting.await(fresh(), timeout, ReadUnavailableException::new);
+                    }
+                    return runInGate(remote == null ? query : remote.counted(query));
+                } catch (ReadUnavailableException unavailable) {
+                    if (!diverted || observed.isAnswered()) {
+                        return askLeaderInsteadOf(unavailable).run();
+                    }
+                }
             }
         }
 
@@ -205,11 +218,24 @@ public final class QueryCaller {
                     && deployment.prefersLeader(wanted.consistency() == ReadConsistency.LOCAL);
         }
 
+        private boolean shouldAskLeader() {
+            return prefersLeader()
+                    && left().compareTo(LEAST) > 0
+                    && !Thread.currentThread().isInterrupted();
+        }
+
+        /** A query that waits goes to the leader as soon as a new query would. Returns whether its wait must end for that. */
+        private boolean divert() {
+            if (!shouldAskLeader()) {
+                return false;
+            }
+            diverted = true;
+            return true;
+        }
+
         /** Null if the query is to be answered here. */
         private @Nullable Reading<Throwable> askLeader() {
-            while (prefersLeader()
-                    && left().compareTo(LEAST) > 0
-                    && !Thread.currentThread().isInterrupted()) {
+            while (shouldAskLeader()) {
                 MethodInvocation call = Objects.requireNonNull(forwardable);
                 ForwardedQueries.Query query = forwarded.find(call);
                 CommandEnvelope request = query == null ? null : forwarded.request(query, call.getArguments());
@@ -237,8 +263,31 @@ public final class QueryCaller {
             return null;
         }
 
-        /** Ends when the state is as fresh as the query wants it. */
+        /** Ends when the state is as fresh as the query wants it, and fails if the query is diverted before that. */
         CompletableFuture<Long> fresh() {
+            CompletableFuture<Long> fresh = freshHere();
+            Deployment deployment = deployments.current();
+            if (fresh.isDone() || forwardable == null || deployment == null || !deployment.isUnderWay()) {
+                return fresh;
+            }
+            CompletableFuture<Long> wait = fresh.copy();
+            SOON.execute(() -> endIfDiverted(wait));
+            return wait;
+        }
+
+        private void endIfDiverted(CompletableFuture<Long> wait) {
+            if (wait.isDone()) {
+                return;
+            }
+            if (divert()) {
+                wait.completeExceptionally(
+                        new ReadUnavailableException("This member has no current state. Ask the leader."));
+            } else {
+                SOON.execute(() -> endIfDiverted(wait));
+            }
+        }
+
+        private CompletableFuture<Long> freshHere() {
             if (position != null && position.index() > 0 && wanted.consistency() != ReadConsistency.LINEARIZABLE) {
                 // First, since what is found out about the state's age grows old while this waits.
                 return member.awaitApplied(position.index(), timeout).thenCompose(seen -> asWanted());
@@ -256,16 +305,6 @@ public final class QueryCaller {
                 }
                 case LOCAL -> AS_IT_STANDS;
             };
-        }
-
-        @Nullable Object run(Reading<Throwable> query) throws Throwable {
-            return finish(() -> {
-                try {
-                    return runInGate(remote == null ? query : remote.counted(query));
-                } catch (ReadUnavailableException unavailable) {
-                    return askLeaderInsteadOf(unavailable).run();
-                }
-            });
         }
 
         private @Nullable Object finish(Reading<Throwable> answer) throws Throwable {
@@ -302,7 +341,7 @@ public final class QueryCaller {
             Object value = unlessInDoubt(work, () -> {});
             while (IN_DOUBT.equals(value)) {
                 value = Waiting.blocking(() -> {
-                    Runnable started = gate.exposure().awaitReading(isCurrent(), left().minus(LEAST));
+                    Runnable started = gate.exposure().awaitReading(isCurrent(), left().minus(LEAST), this::divert);
                     try {
                         return unlessInDoubt(work, started);
                     } finally {

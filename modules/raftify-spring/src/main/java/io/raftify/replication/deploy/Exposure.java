@@ -171,7 +171,7 @@ public final class Exposure {
     public boolean awaitCommandsSoFar(long before, long source, Duration timeout) {
         long command = lastCommand;
         // A state from a backup has commands of another log, whose indexes can be higher.
-        return await(() -> mayExpose(command), timeout)
+        return await(() -> mayExpose(command), timeout, () -> false)
                 && replacements.get() == before
                 && release(Math.min(source, command));
     }
@@ -179,10 +179,11 @@ public final class Exposure {
     /**
      * Asks for a seal, and waits until a query {@linkplain #mayRead may read}.
      *
+     * @param givesUp ends the wait as the timeout would
      * @return to be run once the query holds the state lock, or has given up
      * @throws ReadUnavailableException if that takes too long
      */
-    public Runnable awaitReading(boolean current, Duration timeout) {
+    public Runnable awaitReading(boolean current, Duration timeout, BooleanSupplier givesUp) {
         arrived.incrementAndGet();
         AtomicBoolean done = new AtomicBoolean();
         Runnable started = () -> {
@@ -191,7 +192,7 @@ public final class Exposure {
             }
         };
         wake.run();
-        if (!timeout.isZero() && await(() -> mayRead(current) && fence.allows(lastChange), timeout)) {
+        if (!timeout.isZero() && await(() -> mayRead(current) && fence.allows(lastChange), timeout, givesUp)) {
             return started;
         }
         started.run();
@@ -199,11 +200,11 @@ public final class Exposure {
                 "The query was not answered, because this member's state is not confirmed. " + cause.get());
     }
 
-    private boolean await(BooleanSupplier condition, Duration timeout) {
+    private boolean await(BooleanSupplier condition, Duration timeout, BooleanSupplier givesUp) {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             while (!condition.getAsBoolean()) {
-                if (System.nanoTime() - deadline >= 0 || obstacle.get() != null) {
+                if (System.nanoTime() - deadline >= 0 || obstacle.get() != null || givesUp.getAsBoolean()) {
                     return false;
                 }
                 synchronized (this) {

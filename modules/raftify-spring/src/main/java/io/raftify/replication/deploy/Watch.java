@@ -47,7 +47,7 @@ final class Watch {
     private Wait waited = Wait.LEADER;
     private long comparedAt = System.nanoTime();
     private long lastCommand;
- private long announcedCommit;
+    private long announcedCommit;
     private long idleSince = System.nanoTime();
     private StandingReport announced = StandingReport.getDefaultInstance();
 
@@ -129,7 +129,7 @@ final class Watch {
         }
         passOnWishes(now);
         shell.checkStore(now);
- announceCommit();
+        announceCommit();
         if (lastCommand != exposure.lastCommand()) {
             lastCommand = exposure.lastCommand();
             idleSince = now;

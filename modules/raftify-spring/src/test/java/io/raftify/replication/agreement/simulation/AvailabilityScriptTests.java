@@ -7,6 +7,7 @@ import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Digest;
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
+import io.raftify.replication.agreement.Report;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Summary;
 import io.raftify.replication.agreement.Wait;
@@ -252,6 +253,8 @@ class AvailabilityScriptTests {
         assertThat(cluster.member(2).snapshot().index()).isZero();
 
         cluster.settle();
+        List.of(1, 2).forEach(member -> cluster.member(member).passTime(2 * Member.ELECTION_TIMEOUT));
+        cluster.settle();
         assertThat(cluster.member(1).snapshot().index()).isGreaterThan(command);
         assertThat(cluster.member(2).snapshot().index()).isGreaterThan(command);
     }
@@ -413,6 +416,26 @@ class AvailabilityScriptTests {
     }
 
     @Test
+    void noSnapshotCompetesWithTheCallsThatAHarmlessSwitchHasDelayed() {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
+        cluster.redeploy(1, NEW_LOG_MESSAGE);
+        cluster.stop(2);
+        cluster.call(Call.RESULT);
+        List<Member> members = List.of(cluster.member(0), cluster.member(1), cluster.member(2));
+        members.forEach(member -> member.slowDownWrites(Member.HOUR));
+
+        cluster.start(2, NEW_LOG_MESSAGE);
+        cluster.settle();
+
+        assertThat(cluster.deciding()).isEqualTo(NEW_LOG_MESSAGE);
+        assertThat(members).noneMatch(Member::isWriting);
+
+        members.forEach(member -> member.passTime(2 * Member.ELECTION_TIMEOUT));
+
+        assertThat(members).extracting(Member::isWriting).containsExactly(false, true, true);
+    }
+
+    @Test
     void stoppingMemberThatIsElectedHandsOver() {
         Script cluster = new Script(3, 0, X);
         cluster.member(1).step(new Event.Leaving(true));
@@ -464,6 +487,25 @@ class AvailabilityScriptTests {
 
         assertThat(rules.step(new Event.Failed())).containsExactly(new Action.RequestCopy("n2", index));
         assertThat(rules.step(new Event.CopyFailed())).containsExactly(new Action.RequestCopy("n0", index));
+    }
+
+    @Test
+    void memberWaitsForAFollowerThatIsBehindOnlyIfTheStateIsLarge() {
+        assertThat(sourceBesideAFollowerThatIsBehind(true)).isEqualTo("n0");
+        assertThat(sourceBesideAFollowerThatIsBehind(false)).isEqualTo("n2");
+    }
+
+    private static String sourceBesideAFollowerThatIsBehind(boolean smallState) {
+        Script cluster = new Script(3, 0, X);
+        cluster.call(Call.PLAIN);
+        Report beforeTheSeal = cluster.member(2).rules().report();
+        cluster.member(0).step(new Event.ComparisonDue());
+        cluster.settle();
+        Agreement rules = cluster.member(1).rules();
+        rules.step(new Event.Heard(beforeTheSeal));
+        rules.step(new Event.Runs(X.id(), smallState));
+
+        return ((Action.RequestCopy) rules.step(new Event.Failed()).get(0)).peer();
     }
 
     @Test

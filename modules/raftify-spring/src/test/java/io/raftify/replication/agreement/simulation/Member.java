@@ -783,6 +783,9 @@ final class Member {
         } else {
             step(new Event.Silent(peer.name()));
         }
+        if (peer.sickness == Sickness.STUCK) {
+            step(new Event.Stalled(List.of(peer.name())));
+        }
         cluster.checker().compares(this);
         return true;
     }
