@@ -127,7 +127,8 @@ final class LogAdmission implements Calls.Leader {
     private synchronized @Nullable String append(byte[] entry, Entry parsed, Consumer<Outcome> ended) {
         String refusal = refusal(parsed);
         if (refusal == null) {
-            ByteString note = parsed.getNote().concat(UnsafeByteOperations.unsafeWrap(referee.note()));
+            ByteString ofLeader = UnsafeByteOperations.unsafeWrap(referee.note());
+            ByteString note = ofLeader.isEmpty() ? ofLeader : parsed.getNote().concat(ofLeader);
             boolean ofReferee = !parsed.getNote().isEmpty();
             consensus.propose(
                     NoteStamp.add(entry, note, ofReferee ? OptionalLong.empty() : time.appendMillis()), ended);
