@@ -1,6 +1,5 @@
 package io.raftify.member.dedup;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.internal.FormatFeature;
@@ -156,10 +155,7 @@ public final class ExactlyOnce {
     private static Entry parse(long index, ByteBuffer bytes) {
         Entry entry;
         try {
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-            input.enableAliasing(true);
-            entry = Entry.parser().parseFrom(input);
-            input.checkLastTagWas(0);
+            entry = Entries.parse(UnsafeByteOperations.unsafeWrap(bytes));
         } catch (InvalidProtocolBufferException broken) {
             throw new UnsupportedEntryException("Entry " + index + " cannot be read: " + broken.getMessage(), broken);
         }
