@@ -12,6 +12,7 @@ import io.raftify.client.wire.Invocations;
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.replication.remote.CallOrigin;
+import io.raftify.replication.remote.CallScopes;
 import io.raftify.replication.remote.Failures;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -381,6 +382,7 @@ final class CallStream extends ServerCall.Listener<Invocations> {
     private final class Origin implements CallOrigin {
 
         private final boolean query;
+        private final CallScopes scopes = new CallScopes();
         private volatile @Nullable Credentials admitted;
 
         Origin(boolean query) {
@@ -401,6 +403,11 @@ final class CallStream extends ServerCall.Listener<Invocations> {
         @Override
         public Executor blocking() {
             return step -> whenUncongested(blocking, step);
+        }
+
+        @Override
+        public CallScopes scopes() {
+            return scopes;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.client.wire.Retry;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.call.CallRules;
+import io.raftify.replication.remote.CallScopes;
 import io.raftify.replication.remote.JsonValues;
 import io.raftify.replication.remote.RemoteMethod;
 import io.raftify.replication.remote.RemoteMethods;
@@ -82,7 +83,9 @@ public final class JsonCalls {
         if (method == null) {
             throw RemoteMethods.rejected(RemoteMethods.unknown(query, name));
         }
-        Object result = method.call(values.arguments(method, arguments), key, retry, timeout);
+        Object result = method.call(
+                values.arguments(method, arguments),
+                new CallScopes().of(method.signature().command(), key, retry, timeout));
         CallProgress.markSucceeded();
         return values.result(method, result, numbersAsStrings);
     }

@@ -12,6 +12,7 @@ import io.raftify.client.wire.Invocations;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.remote.CallOrigin;
+import io.raftify.replication.remote.CallScopes;
 import io.raftify.replication.remote.StreamedCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @NullMarked
 final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implements CallOrigin, AutoCloseable {
+
+    private final CallScopes scopes = new CallScopes();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -122,6 +125,11 @@ final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implement
     @Override
     public Executor blocking() {
         return blocking;
+    }
+
+    @Override
+    public CallScopes scopes() {
+        return scopes;
     }
 
     @Override

@@ -14,6 +14,9 @@ public interface CallOrigin {
     /** For tasks that wait. */
     Executor blocking();
 
+    /** Returns the same object for all commands of the stream. */
+    CallScopes scopes();
+
     /** Runs a step of the call on this thread, with the client's credentials and trace. */
     void runAs(Invocation call, Runnable step);
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.remote;
 
+import com.google.protobuf.ByteString;
 import io.raftify.client.wire.Retry;
 import io.raftify.node.ClientCall;
 import io.raftify.replication.encoding.Sha256;
@@ -9,8 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Converts what a client sends for the retries of a command. */
-final class CallScopes {
+/** Converts what one client sends for the retries of its commands. Thread-safe. */
+public final class CallScopes {
 
     private static final int SECRET_BYTES = 16;
     private static final long MAX_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(2);
@@ -18,9 +19,21 @@ final class CallScopes {
     /** Lets a rejection reach the client before its deadline. */
     private static final long ANSWER_MILLIS = 250;
 
-    private CallScopes() {}
+    private record Session(ByteString secret, long name) {}
 
-    static CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
+    /** A client keeps its session for many commands. */
+    private volatile @Nullable Session latest;
+
+    /**
+     * Returns null for a call without a key.
+     *
+     * @param key the idempotency key; empty for none
+     * @param timeout how long the client still waits
+     */
+    public @Nullable CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
+        if (key.isEmpty()) {
+            return null;
+        }
         if (retry == null) {
             return new CallScope(key, null, null, command, Duration.ZERO);
         }
@@ -33,17 +46,25 @@ final class CallScopes {
                 Duration.ofMillis(millis - ANSWER_MILLIS));
     }
 
-    /** The log has only a hash of the secret, so nobody who reads it can use the session. */
-    private static ClientCall session(Retry retry) {
+    private ClientCall session(Retry retry) {
         if (retry.getSessionSecret().size() != SECRET_BYTES
                 || retry.getSequence() < 0
                 || retry.getAnsweredBelow() > retry.getSequence()) {
             throw RemoteMethods.rejected(
                     "The call has an invalid session. Fill in Retry as raft_service.proto describes, or omit it.");
         }
-        long name = ByteBuffer.wrap(
-                        Sha256.begin().digest(retry.getSessionSecret().toByteArray()))
-                .getLong();
+        long name = nameOf(retry.getSessionSecret());
         return new ClientCall(retry.getSessionIndex(), 0, name, retry.getSequence(), retry.getAnsweredBelow());
+    }
+
+    /** The log has only a hash of the secret, so nobody who reads it can use the session. */
+    private long nameOf(ByteString secret) {
+        Session session = latest;
+        if (session == null || !session.secret().equals(secret)) {
+            byte[] hash = Sha256.begin().digest(secret.toByteArray());
+            session = new Session(secret, ByteBuffer.wrap(hash).getLong());
+            latest = session;
+        }
+        return session.name();
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.replication.remote;
 
-import io.raftify.client.wire.Retry;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.advice.CommandAwareAdvisor;
 import io.raftify.replication.call.CallProgress;
@@ -12,7 +11,6 @@ import io.raftify.replication.scan.ReplicatedMethodAdvisor;
 import io.raftify.replication.support.CallScope;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -122,16 +120,13 @@ public final class RemoteMethod {
      * Calls the method and waits for its value, also if that comes in a future.
      *
      * @param arguments one for each parameter
-     * @param key the idempotency key; empty for none
-     * @param timeout how long the client still waits
+     * @param scope null for a call without a key
      */
-    public @Nullable Object call(@Nullable Object[] arguments, String key, @Nullable Retry retry, Duration timeout)
-            throws Exception {
+    public @Nullable Object call(@Nullable Object[] arguments, @Nullable CallScope scope) throws Exception {
         CallProgress progress = CallProgress.current();
         if (progress != null && isQuery()) {
             progress.countRunningIn(running);
         }
-        CallScope scope = key.isEmpty() ? null : CallScopes.of(signature.command(), key, retry, timeout);
         return CallScope.<@Nullable Object>within(scope, () -> invoke(route(), arguments));
     }
 

@@ -3,6 +3,7 @@ package io.raftify.replication.remote;
 import io.grpc.Status;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
+import io.raftify.client.wire.Retry;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
@@ -14,6 +15,7 @@ import io.raftify.replication.call.RemoteLibrary;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.support.CallScope;
 import io.raftify.replication.support.SessionPosition;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.wire.BusinessException;
@@ -227,11 +229,7 @@ public final class StreamedCalls {
             Object value = null;
             Throwable failure = null;
             try (tracked) {
-                value = found.call(
-                        arguments,
-                        request.getQuery() ? "" : request.getKey(),
-                        request.hasRetry() ? request.getRetry() : null,
-                        Duration.ofMillis(request.getTimeoutMillis()).minusNanos(System.nanoTime() - arrived));
+                value = found.call(arguments, request.getQuery() ? null : scopeOf(found));
             } catch (Throwable thrown) {
                 failure = thrown;
             } finally {
@@ -243,6 +241,12 @@ public final class StreamedCalls {
             } else {
                 var unused = detached.whenComplete(this::end);
             }
+        }
+
+        private @Nullable CallScope scopeOf(RemoteMethod command) {
+            Retry retry = request.hasRetry() ? request.getRetry() : null;
+            Duration left = Duration.ofMillis(request.getTimeoutMillis()).minusNanos(System.nanoTime() - arrived);
+            return origin.scopes().of(command.signature().command(), request.getKey(), retry, left);
         }
 
         private @Nullable String refusal() {
