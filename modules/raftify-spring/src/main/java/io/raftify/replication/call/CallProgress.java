@@ -1,5 +1,7 @@
 package io.raftify.replication.call;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.wire.CommandOutcome;
 import java.lang.reflect.Array;
@@ -19,6 +21,7 @@ public final class CallProgress implements AutoCloseable {
     private boolean succeeded;
 
     private volatile @Nullable CommandOutcome outcome;
+    private volatile ByteString outcomeBytes = ByteString.EMPTY;
     private @Nullable Executor executor;
     private boolean detaching;
     private boolean serialized;
@@ -105,13 +108,19 @@ public final class CallProgress implements AutoCloseable {
         return detached;
     }
 
-    void applied(CommandOutcome applied) {
+    void applied(CommandOutcome applied, byte[] bytes) {
+        outcomeBytes = UnsafeByteOperations.unsafeWrap(bytes);
         outcome = applied;
     }
 
     /** The outcome of the last command that the call has applied; null if there is none. */
     public @Nullable CommandOutcome outcome() {
         return outcome;
+    }
+
+    /** The bytes from which {@link #outcome()} was parsed. */
+    public ByteString outcomeBytes() {
+        return outcomeBytes;
     }
 
     /** Tracks one call, until closed. */

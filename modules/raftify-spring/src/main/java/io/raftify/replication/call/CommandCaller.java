@@ -202,7 +202,7 @@ public final class CommandCaller implements TaskProposer {
             try {
                 CommandOutcome outcome = OutcomeReader.parse(answer, position);
                 if (remote != null) {
-                    remote.applied(outcome);
+                    remote.applied(outcome, answer);
                 }
                 return outcome;
             } catch (OutcomeUnknownException unreadable) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.remote;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
@@ -295,12 +296,12 @@ public final class StreamedCalls {
                 throw new IllegalArgumentException("the " + found
                         + " changed an argument, which a client would not see. Return the values instead.");
             }
-            CommandOutcome outcome = progress == null ? null : progress.outcome();
-            // The stored outcome itself: after a retry, it may be that of the client's version and not of this one.
+            if (progress != null && progress.outcome() != null && value instanceof CommandOutcome) {
+                // After a retry, the stored outcome may be that of the client's version and not of this one.
+                return answer(progress.outcomeBytes());
+            }
             return answer(
-                    outcome != null && value instanceof CommandOutcome
-                            ? outcome
-                            : typed.result(found, request.getTyped(), value, index()));
+                    typed.result(found, request.getTyped(), value, index()).toByteString());
         }
 
         private Answer failed(Throwable thrown) {
@@ -332,7 +333,7 @@ public final class StreamedCalls {
                             : BusinessExceptions.write(failure, Integer.MAX_VALUE, method.signature());
             CommandOutcome.Builder failed =
                     TypedValues.outcome(method, request.getTyped(), index()).setException(written);
-            return answer(failed.build()).toBuilder()
+            return answer(failed.build().toByteString()).toBuilder()
                     .setFromAdvice(!request.getQuery() && outcome == null)
                     .build();
         }
@@ -342,10 +343,10 @@ public final class StreamedCalls {
             return position == null || position.index() == 0 ? request.getMinIndex() : position.index();
         }
 
-        private Answer answer(CommandOutcome outcome) {
+        private Answer answer(ByteString outcome) {
             return Answer.newBuilder()
                     .setId(request.getId())
-                    .setOutcome(outcome.toByteString())
+                    .setOutcome(outcome)
                     .build();
         }
     }
