@@ -85,7 +85,7 @@ public final class Signatures {
 
     /** What the method is called with: what was written, and the context in its place. */
     public static @Nullable Object[] called(
-            ReplicatedMethod command, @Nullable Object[] written, CommandContext context) {
+            ReplicatedMethod command, @Nullable Object[] written, @Nullable CommandContext context) {
         int contextParameter = command.contextParameter();
         if (contextParameter < 0) {
             return written;

@@ -11,11 +11,11 @@ import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.encoding.schema.WrittenForms;
+import io.raftify.replication.model.Signatures;
 import io.raftify.replication.outcome.QueryResults;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +77,7 @@ public final class TypedValues {
                 .setPayload(typed.getPayload())
                 .build();
         try (UnknownFields unknown = UnknownFields.collect()) {
-            List<@Nullable Object> arguments =
-                    new ArrayList<>(Arrays.asList(upcasters.arguments(0, "client", envelope, signature, codec)));
+            @Nullable Object[] written = upcasters.arguments(0, "client", envelope, signature, codec);
             if (!unknown.isEmpty()) {
                 Set<String> lost = unknown.lost(field -> true);
                 lost.removeAll(discarded.get());
@@ -86,10 +85,8 @@ public final class TypedValues {
                     throw mismatch(method, typed, "this member would drop the values of " + lost);
                 }
             }
-            if (signature.contextParameter() >= 0) {
-                arguments.add(signature.contextParameter(), null);
-            }
-            return Arrays.copyOf(arguments.toArray(), signature.method().getParameterCount());
+            int parameters = signature.method().getParameterCount();
+            return Arrays.copyOf(Signatures.called(signature, written, null), parameters, Object[].class);
         } catch (UnsupportedEntryException unreadable) {
             // Its own message gives advice about log entries.
             String why = unreadable.getCause() instanceof IllegalArgumentException cause
