@@ -163,6 +163,6 @@ public final class CallProgress implements AutoCloseable {
 
     @Override
     public void close() {
-        CURRENT.remove();
+        CURRENT.set(null); // After remove(), the next call would allocate a weak reference.
     }
 }

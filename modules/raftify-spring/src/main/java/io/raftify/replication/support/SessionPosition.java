@@ -46,7 +46,7 @@ public final class SessionPosition {
             try {
                 return task.call();
             } finally {
-                restore(before);
+                CURRENT.set(before);
             }
         };
     }
@@ -58,15 +58,7 @@ public final class SessionPosition {
         try {
             task.run();
         } finally {
-            restore(before);
-        }
-    }
-
-    private static void restore(@Nullable SessionPosition before) {
-        if (before != null) {
             CURRENT.set(before);
-        } else {
-            CURRENT.remove();
         }
     }
 
@@ -80,7 +72,7 @@ public final class SessionPosition {
             if (outer != null) {
                 outer.seen(index());
             }
-            restore(outer);
+            CURRENT.set(outer);
             return;
         }
         for (SessionPosition open = current; open != null; open = open.outer) {
