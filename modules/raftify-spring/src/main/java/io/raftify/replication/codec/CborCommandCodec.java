@@ -145,13 +145,7 @@ public final class CborCommandCodec implements CommandCodec {
         try (JsonGenerator generator = bounded.mapper().createGenerator(out)) {
             generator.writeStartArray(null, types.size());
             for (; argument < types.size(); argument++) {
-                if (arguments[argument] == CallPayload.NO_TREE) {
-                    generator.writeBinary(CallPayload.NO_TREE);
-                } else if (values(types.get(argument)).hasTree(arguments[argument])) {
-                    values(types.get(argument)).argumentWriter().writeValue(generator, arguments[argument]);
-                } else {
-                    throw DatabindException.from(generator, "it has a map with composite keys");
-                }
+                writeArgument(generator, types.get(argument), arguments[argument]);
             }
             generator.writeEndArray();
         } catch (StreamConstraintsException tooDeep) {
@@ -166,6 +160,23 @@ public final class CborCommandCodec implements CommandCodec {
                     "Argument " + (argument + 1) + " of " + method + " cannot be encoded: " + reason(failure), failure);
         }
         return out.toByteArray();
+    }
+
+    /** An {@link ObjectWriter} creates a context for each value, which the commonest ones do not need. */
+    private void writeArgument(JsonGenerator generator, Type type, @Nullable Object value) {
+        if (value == CallPayload.NO_TREE) {
+            generator.writeBinary(CallPayload.NO_TREE);
+        } else if (value instanceof String text && type == String.class) {
+            generator.writeString(text);
+        } else if (value instanceof Long number && type == long.class) {
+            generator.writeNumber(number.longValue());
+        } else if (value instanceof Integer number && type == int.class) {
+            generator.writeNumber(number.intValue());
+        } else if (values(type).hasTree(value)) {
+            values(type).argumentWriter().writeValue(generator, value);
+        } else {
+            throw DatabindException.from(generator, "it has a map with composite keys");
+        }
     }
 
     @Override
