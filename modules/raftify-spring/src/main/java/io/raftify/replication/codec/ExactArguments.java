@@ -6,6 +6,7 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Type;
@@ -125,6 +126,9 @@ final class ExactArguments {
 
     private boolean areExact(ReplicatedMethod method, @Nullable Object[] given, @Nullable Object[] decoded) {
         for (int i = 0; i < decoded.length; i++) {
+            if (ValueChecks.isAlwaysExact(given[i]) && Objects.equals(given[i], decoded[i])) {
+                continue;
+            }
             Losses losses = Differences.of(given[i], decoded[i]);
             if (!losses.isEmpty()) {
                 return false;
