@@ -176,16 +176,15 @@ public final class CommandAdmission implements RaftNodeListener {
     }
 
     private @Nullable String argumentsWarning() {
-        return new TreeMap<>(builds.differences())
-                .entrySet().stream()
-                        .filter(peer -> !peer.getValue().differs().isEmpty() && !standsBy(peer.getKey()))
-                        .findFirst()
-                        .map(
-                                peer -> "Every member rejects the "
-                                        + String.join(", the ", peer.getValue().differs())
-                                        + ", because " + peer.getKey()
-                                        + " declares other argument types under the same version. Increment the command's version and add a CommandUpcaster, or roll back the deployment.")
-                        .orElse(null);
+        return builds.differences().entrySet().stream()
+                .filter(peer -> !peer.getValue().differs().isEmpty() && !standsBy(peer.getKey()))
+                .findFirst()
+                .map(
+                        peer -> "Every member rejects the "
+                                + String.join(", the ", peer.getValue().differs())
+                                + ", because " + peer.getKey()
+                                + " declares other argument types under the same version. Increment the command's version and add a CommandUpcaster, or roll back the deployment.")
+                .orElse(null);
     }
 
     /** Whether the members reject values that serialization would change, which preview 3 does not. */

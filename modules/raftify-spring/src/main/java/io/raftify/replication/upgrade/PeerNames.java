@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -26,6 +27,7 @@ public final class PeerNames {
 
     private volatile SortedMap<String, String> own = Collections.emptySortedMap();
     private volatile byte[] ownBytes = {};
+    private volatile Map<String, Difference> differences = Collections.emptyMap();
 
     /**
      * Of what is known here.
@@ -50,9 +52,18 @@ public final class PeerNames {
         this.part = part;
         this.peers = new Announced<>(part, part, this::compare, (peer, before, now) -> {
             if (before != null || !now.isNone()) {
+                remember(peer, now);
                 report.accept(peer, now);
             }
         });
+    }
+
+    /** Every command reads the differences, and nearly always there are none. */
+    private synchronized void remember(String peer, Difference difference) {
+        Map<String, Difference> updated = new TreeMap<>(differences);
+        updated.put(peer, difference);
+        updated.values().removeIf(Difference::isNone);
+        differences = updated;
     }
 
     /**
@@ -103,9 +114,9 @@ public final class PeerNames {
         return own.getOrDefault(name, "");
     }
 
-    /** By member, as far as they were heard of. */
+    /** The members that were heard and differ from this one, in the order of their ids. Do not modify it. */
     public Map<String, Difference> differences() {
-        return peers.heard();
+        return differences;
     }
 
     /** Looks at what the member announces now; null if it was never heard of. */
