@@ -31,7 +31,7 @@ public final class UnknownFields implements AutoCloseable {
     private final @Nullable UnknownFields outer = CURRENT.get();
 
     /** Whether each skipped field, as {@code Class.field}, held more than zero, false, {@link #NULL} or {@link #EMPTY}. */
-    private final Map<String, Boolean> skipped = new HashMap<>();
+    private Map<String, Boolean> skipped = Map.of();
 
     private UnknownFields() {}
 
@@ -46,7 +46,7 @@ public final class UnknownFields implements AutoCloseable {
     public static void skipped(Class<?> owner, String field) {
         UnknownFields current = CURRENT.get();
         if (current != null) {
-            current.skipped.put(owner.getSimpleName() + "." + field, true);
+            current.writable().put(owner.getSimpleName() + "." + field, true);
         }
     }
 
@@ -54,7 +54,7 @@ public final class UnknownFields implements AutoCloseable {
     public static void skippedEmpty(Class<?> owner, String field, boolean isNull) {
         UnknownFields current = CURRENT.get();
         if (current != null) {
-            current.skipped.put(owner.getSimpleName() + "." + field + (isNull ? NULL : EMPTY), false);
+            current.writable().put(owner.getSimpleName() + "." + field + (isNull ? NULL : EMPTY), false);
         }
     }
 
@@ -66,9 +66,17 @@ public final class UnknownFields implements AutoCloseable {
             skippedEmpty(owner, field, true);
         } else if (current != null) {
             boolean zero = token == JsonToken.VALUE_FALSE || (token.isNumeric() && value.getDoubleValue() == 0);
-            current.skipped.merge(owner.getSimpleName() + "." + field, !zero, Boolean::logicalOr);
+            current.writable().merge(owner.getSimpleName() + "." + field, !zero, Boolean::logicalOr);
         }
         value.skipChildren();
+    }
+
+    /** Nearly every deserialization skips nothing, so the map is created for the first field. */
+    private Map<String, Boolean> writable() {
+        if (skipped.isEmpty()) {
+            skipped = new HashMap<>();
+        }
+        return skipped;
     }
 
     /** What was collected, for {@link #report}. */
@@ -80,7 +88,7 @@ public final class UnknownFields implements AutoCloseable {
     public static void report(Map<String, Boolean> skipped) {
         UnknownFields current = CURRENT.get();
         if (current != null) {
-            skipped.forEach((name, held) -> current.skipped.merge(name, held, Boolean::logicalOr));
+            skipped.forEach((name, held) -> current.writable().merge(name, held, Boolean::logicalOr));
         }
     }
 
