@@ -385,8 +385,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         appliedCommands.add(
                 new Applied(method.command(), envelope.getVersion(), envelope.getCodec(), method.beanName()),
                 committed.index());
-        AppliedContext context =
-                new AppliedContext(committed, envelope.getSeed().toByteArray(), effects);
+        AppliedContext context = new AppliedContext(committed, envelope.getSeed(), effects);
         CommandOutcome outcome = CallerTrace.within(envelope, () -> application.run(command, context));
         String disputed = rejectedEntries.after(committed.index(), envelope, formatLevel);
         if (disputed != null && !decides) {

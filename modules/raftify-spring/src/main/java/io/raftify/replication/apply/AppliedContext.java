@@ -1,5 +1,6 @@
 package io.raftify.replication.apply;
 
+import com.google.protobuf.ByteString;
 import io.raftify.annotation.CommandContext;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.encoding.Sha256;
@@ -16,17 +17,17 @@ public final class AppliedContext implements CommandContext {
 
     private final Thread thread = Thread.currentThread();
     private final CommittedCommand command;
-    private final byte[] seed;
+    private final ByteString seed;
     private final CommandEffects effects;
     private @Nullable SeededRandom random;
     private boolean over;
 
     /** @param seed drawn when the command was proposed */
     public AppliedContext(CommittedCommand command, byte[] seed) {
-        this(command, seed, new CommandEffects());
+        this(command, ByteString.copyFrom(seed), new CommandEffects());
     }
 
-    public AppliedContext(CommittedCommand command, byte[] seed, CommandEffects effects) {
+    public AppliedContext(CommittedCommand command, ByteString seed, CommandEffects effects) {
         this.effects = effects;
         this.command = command;
         this.seed = seed;
@@ -46,7 +47,7 @@ public final class AppliedContext implements CommandContext {
     public Random random() {
         check();
         if (random == null) {
-            random = new SeededRandom(seed);
+            random = new SeededRandom(seed.toByteArray());
         }
         return random;
     }
