@@ -284,7 +284,7 @@ public final class Applier {
 
     private void applyNext(long index, Consensus.@Nullable Entry entry) {
         if (entry != null) {
-            Outcome outcome = applyNow(index, entry.term(), entry.bytes().duplicate());
+            Outcome outcome = applyNow(index, entry.term(), entry.bytes());
             if (outcome == null) {
                 return;
             }

@@ -86,7 +86,11 @@ public final class ExactlyOnce {
         return stateMachine;
     }
 
-    /** @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry */
+    /**
+     * Applies an entry, and leaves the position of its buffer unchanged.
+     *
+     * @throws UnsupportedEntryException if this version of the library, or of the application, cannot apply the entry
+     */
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
         onlyNote =
