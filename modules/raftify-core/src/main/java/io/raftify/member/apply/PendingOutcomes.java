@@ -3,6 +3,7 @@ package io.raftify.member.apply;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.node.OutcomeReferee;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -79,7 +80,11 @@ final class PendingOutcomes {
     }
 
     private Outcome forCaller(Outcome outcome) {
-        return outcome.kind() == Outcome.Kind.RESULT ? Outcome.result(referee.forCaller(outcome.result())) : outcome;
+        if (outcome.kind() != Outcome.Kind.RESULT) {
+            return outcome;
+        }
+        byte[] result = referee.forCaller(outcome.result());
+        return Arrays.equals(result, outcome.result()) ? outcome : Outcome.result(result);
     }
 
     private synchronized @Nullable Proposer nextDue() {
