@@ -59,6 +59,24 @@ class StateDigestsTests {
                 .doesNotContainEntry(BEAN + "hashed", digests.get(BEAN + "hashed"));
     }
 
+    /** Members of different releases compare their digests, so these values must never change. */
+    @Test
+    void nestedContainersKeepTheirDigests() {
+        Map<String, String> digests = digests(state -> {
+            for (int i = 0; i < 100; i++) {
+                fill(state, i);
+                // The longer texts exceed the buffer of a generator.
+                String text = "é".repeat(i * 100);
+                state.nested.put(text, new LinkedHashMap<>(Map.of(text, new HashSet<>(List.of(i)))));
+                state.sets.put(i + 2, new HashSet<>(List.of(text, "short")));
+            }
+        });
+
+        assertThat(digests)
+                .containsEntry(BEAN + "nested", "502aa3c027378c884d2b7214aa3290d4")
+                .containsEntry(BEAN + "sets", "177e994176f5378f5b0ebb2e310c442e");
+    }
+
     private static void fill(State state, int i) {
         state.hashed.put("k" + i, i);
         state.concurrent.put(i, "v" + i);

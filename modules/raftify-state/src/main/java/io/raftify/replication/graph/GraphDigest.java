@@ -7,6 +7,7 @@ import io.raftify.replication.graph.Capture.Node;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.graph.Shape.Primitive;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -35,6 +36,9 @@ public final class GraphDigest {
     private final Set<Node> found = new HashSet<>();
     private final Deque<Node> left = new ArrayDeque<>();
 
+    /** Gets the output of the generator. Containers share that generator, because a nested one would allocate 20 KB of buffers. */
+    private ElementHashes hashes = new ElementHashes();
+
     private GraphDigest(Shapes shapes, Capture capture) {
         this.shapes = shapes;
         this.capture = capture;
@@ -46,26 +50,21 @@ public final class GraphDigest {
     }
 
     private byte[] digest() {
-        ElementHashes hashes = new ElementHashes();
-        try (JsonGenerator out = generator(hashes)) {
+        try (JsonGenerator out = shapes.format().mapper().createGenerator(new Output())) {
             place(capture.shape(0), capture.root(0), 1, out);
-            end(out, hashes);
+            end(out);
             for (Node node = left.poll(); node != null; node = left.poll()) {
                 Tape.Reader content = capture.content(node);
                 for (Part part : node.shape.parts()) {
                     part(part, content, 1, out);
                 }
-                end(out, hashes);
+                end(out);
             }
         }
         return HashedOutput.hashOf(hashes.sum());
     }
 
-    private JsonGenerator generator(ElementHashes target) {
-        return shapes.format().mapper().createGenerator(target);
-    }
-
-    private static void end(JsonGenerator out, ElementHashes hashes) {
+    private void end(JsonGenerator out) {
         out.flush();
         hashes.endElement();
     }
@@ -124,7 +123,7 @@ public final class GraphDigest {
                 ? MOST_AS_IT_IS
                 : Head.of(shape, content).count();
         if (count >= MOST_AS_IT_IS || !isOrdered(node)) {
-            out.writeBinary(hash(node, depth));
+            out.writeBinary(hash(node, depth, out));
             return;
         }
         out.writeNumber(count);
@@ -139,36 +138,50 @@ public final class GraphDigest {
     }
 
     /** Ends, since a container's type says how many there are within each other. */
-    private byte[] hash(Node node, int depth) {
+    private byte[] hash(Node node, int depth, JsonGenerator out) {
         byte[] known = containers.get(depth).get(node);
         if (known != null) {
             return known;
         }
-        ElementHashes hashes = new ElementHashes();
+        out.flush();
+        ElementHashes enclosing = hashes;
+        hashes = new ElementHashes();
         Shape shape = node.shape;
         Tape.Reader content = capture.content(node);
-        try (JsonGenerator out = generator(hashes)) {
-            if (shape.kind() == Kind.VALUES) {
-                shapes.write(shape, Objects.requireNonNull(content.reference()), out);
-            } else {
-                elements(node, content, depth, hashes, out);
-            }
-            end(out, hashes);
+        if (shape.kind() == Kind.VALUES) {
+            shapes.write(shape, Objects.requireNonNull(content.reference()), out);
+        } else {
+            elements(node, content, depth, out);
         }
+        end(out);
         byte[] sum = hashes.sum();
+        hashes = enclosing;
         containers.get(depth).put(node, sum);
         return sum;
     }
 
-    private void elements(Node node, Tape.Reader content, int depth, ElementHashes hashes, JsonGenerator out) {
+    private void elements(Node node, Tape.Reader content, int depth, JsonGenerator out) {
         Shape shape = node.shape;
         int count = Head.of(shape, content).count();
         boolean ordered = isOrdered(node);
         for (int i = 0; i < count; i++) {
             part(shape.part(i), content, depth, out);
             if (!ordered && (i + 1) % shape.parts().size() == 0) {
-                end(out, hashes);
+                end(out);
             }
+        }
+    }
+
+    private final class Output extends OutputStream {
+
+        @Override
+        public void write(int b) {
+            hashes.write(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            hashes.write(bytes, offset, length);
         }
     }
 }
