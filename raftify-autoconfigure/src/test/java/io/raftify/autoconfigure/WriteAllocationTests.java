@@ -18,8 +18,12 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 /** Keeps the bytes that a write allocates from growing unnoticed. {@code benchmarks/run-writes} shows them for each process. */
 @NullMarked
@@ -27,35 +31,59 @@ import org.springframework.context.annotation.Import;
 class WriteAllocationTests {
 
     /** The sum over three members, with the JVM options of the tests. Lower it when a change saves bytes. */
-    private static final long BYTES_PER_WRITE = 22_700;
+    private static final long BYTES_PER_WRITE = 21_800;
 
-    private static final int ROUNDS = 20;
+    /** The same over three members and a client. */
+    private static final long BYTES_PER_WRITE_OF_CLIENT = 31_600;
+
+    private static final String[] SERVICE = {
+        "raftify.service.enabled=true", "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0"
+    };
+
+    private static final int MAX_ROUNDS = 20;
     private static final int WRITES_PER_ROUND = 1_000;
 
     @Test
     void writeAllocatesAtMostATenthMoreThanRecorded(@TempDir Path directory) {
-        try (Members members = new Members(3, directory, Application.class).start()) {
-            List<Long> rounds = new ArrayList<>();
-            for (int round = 1; round <= ROUNDS; round++) {
-                rounds.add(bytesPerWrite(members, (long) round * WRITES_PER_ROUND));
+        try (Members members = new Members(3, directory, Application.class, SERVICE).start()) {
+            assertBytesPerWrite(members, members.bean(members.leader(), Counters.class), BYTES_PER_WRITE);
+            try (ConfigurableApplicationContext client = startClient(members)) {
+                assertBytesPerWrite(members, client.getBean(Counters.class), BYTES_PER_WRITE_OF_CLIENT);
             }
-
-            System.out.println("Bytes per write: " + rounds);
-            // Class loading, snapshots and heartbeats only add bytes, so the lowest round is closest to the cost of a
-            // write.
-            assertThat(Collections.min(rounds))
-                    .as("the lowest of %s", rounds)
-                    .isPositive()
-                    .isLessThan(BYTES_PER_WRITE * 11 / 10);
         }
     }
 
-    private static long bytesPerWrite(Members members, long expectedCount) {
-        Counters leader = members.bean(members.leader(), Counters.class);
+    private static ConfigurableApplicationContext startClient(Members members) {
+        int port = members.bean(members.leader(), GrpcServerLifecycle.class).getPort();
+        return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .run(
+                        "--spring.grpc.server.enabled=false",
+                        "--raftify.client.members=127.0.0.1:" + port,
+                        "--raftify.client.timeout=60s");
+    }
+
+    private static void assertBytesPerWrite(Members members, Counters caller, long recorded) {
+        List<Long> rounds = new ArrayList<>();
+        do {
+            rounds.add(bytesPerWrite(members, caller));
+        } while (rounds.size() < MAX_ROUNDS && Collections.min(rounds) > recorded);
+
+        System.out.println("Bytes per write: " + rounds);
+        // Class loading, snapshots and heartbeats only add bytes, so the lowest round is the most accurate.
+        assertThat(Collections.min(rounds))
+                .as("the lowest of %s", rounds)
+                .isPositive()
+                .isLessThan(recorded * 11 / 10);
+    }
+
+    private static long bytesPerWrite(Members members, Counters caller) {
+        long expectedCount = caller.count("visits") + WRITES_PER_ROUND;
         List<CompletableFuture<Long>> writes = new ArrayList<>(WRITES_PER_ROUND);
         Map<Long, Long> before = bytesByThread();
         for (int i = 0; i < WRITES_PER_ROUND; i++) {
-            writes.add(leader.add("visits"));
+            writes.add(caller.add("visits"));
         }
         writes.forEach(CompletableFuture::join);
         for (String id : members.ids()) {
