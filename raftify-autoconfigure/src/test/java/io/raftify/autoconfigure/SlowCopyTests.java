@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class SlowCopyTests {
             Till canary = members.bean(id, Till.class);
             answer(canary::total);
 
-            Label.CREATION.lock();
+            Label.CREATION.acquireUninterruptibly();
             try {
                 // The first query waits for a seal, which makes the canary copy. The others wait for the next entry.
                 long first = leader.pay(80);
@@ -60,7 +60,7 @@ class SlowCopyTests {
                 assertThat(duringTheCopy.get(30, TimeUnit.SECONDS)).isEqualTo(second);
                 assertThat(withoutAThread.get(30, TimeUnit.SECONDS)).isEqualTo(second);
             } finally {
-                Label.CREATION.unlock();
+                Label.CREATION.release();
             }
         }
     }
@@ -75,15 +75,15 @@ class SlowCopyTests {
         }
     }
 
-    /** The lock stops the load of a copy. Members also create labels when they check their own states. */
+    /** The semaphore stops the load of a copy. Members also create labels when they check their own states. */
     record Label(String text) {
 
-        static final ReentrantLock CREATION = new ReentrantLock();
+        static final Semaphore CREATION = new Semaphore(1);
 
         Label {
             if (Thread.currentThread().getName().startsWith("raftify-standby")) {
-                CREATION.lock();
-                CREATION.unlock();
+                CREATION.acquireUninterruptibly();
+                CREATION.release();
             }
         }
     }
