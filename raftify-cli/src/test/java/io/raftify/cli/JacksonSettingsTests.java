@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The CLI works whatever the application's Jackson settings are, and scripts still get what those settings produce. */
+/** The CLI and the console work whatever the application's Jackson settings are, and scripts still get what those settings produce. */
 @NullMarked
 @Tag("slow")
 class JacksonSettingsTests {
@@ -32,6 +34,7 @@ class JacksonSettingsTests {
     void scriptsKeepTheirRenamedFields() throws IOException {
         try (WebMember member = start("--spring.jackson.property-naming-strategy=SNAKE_CASE")) {
             assertCommandsWork(member);
+            assertConsoleWorks(member);
 
             assertThat(get(member, "raft").propertyNames()).contains("node_id").doesNotContain("nodeId");
             assertThat(member.succeeds("snapshot", "--json").out())
@@ -73,8 +76,7 @@ class JacksonSettingsTests {
             assertThat(get(member, "raft").propertyNames()).containsExactly("Response");
 
             assertCommandsWork(member);
-
-            assertThat(get(member, "rafttimers?json=standard").propertyNames()).contains("pending", "tasks");
+            assertConsoleWorks(member);
         }
     }
 
@@ -108,6 +110,37 @@ class JacksonSettingsTests {
         assertThat(member.succeeds("timers").out()).doesNotContain("a & b");
     }
 
+    /** Sends the requests of the console's script, and checks fields that it reads. */
+    private static void assertConsoleWorks(WebMember member) throws IOException {
+        member.context().getBean(TimersCommandTests.Reminders.class).add("console", Duration.ofHours(1), null);
+        assertThat(fetch(member, "raftconsole?part=script", "*/*"))
+                .contains(
+                        "'?part=data'",
+                        "${links.rafttimers}?limit=1&json=standard",
+                        "${links.raftlocks}?json=standard");
+
+        JsonNode data = fetchJson(member, "raftconsole?part=data");
+        assertThat(data.propertyNames()).contains("snapshotIndex", "failuresTolerated");
+        assertThat(data.at("/members/0/role").asString()).isEqualTo("LEADER");
+        JsonNode timers = fetchJson(member, data.at("/links/rafttimers").asString() + "?limit=1&json=standard");
+        assertThat(timers.at("/tasks/0").propertyNames()).contains("pending", "overdueMillis");
+        JsonNode locks = fetchJson(member, data.at("/links/raftlocks").asString() + "?json=standard");
+        assertThat(locks.propertyNames()).contains("total", "locks");
+    }
+
+    private static JsonNode fetchJson(WebMember member, String view) throws IOException {
+        return JsonMapper.shared().readTree(fetch(member, view, "application/json"));
+    }
+
+    private static String fetch(WebMember member, String view, String accepted) throws IOException {
+        URLConnection connection =
+                URI.create(member.url() + "/actuator/" + view).toURL().openConnection();
+        connection.setRequestProperty("Accept", accepted);
+        try (InputStream in = connection.getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     private static JsonNode printed(WebMember member, String command) {
         return JsonMapper.shared().readTree(member.succeeds(command, "--json").out());
     }
@@ -115,6 +148,7 @@ class JacksonSettingsTests {
     private WebMember start(String... settings) {
         List<String> arguments = new ArrayList<>(List.of(settings));
         arguments.add(EXPOSE_ALL);
+        arguments.add("--raftify.coordination.enabled=true");
         arguments.add("--management.endpoint.rafttimers.access=unrestricted");
         return WebMember.start(
                 directory, List.of(TimersCommandTests.Reminders.class), arguments.toArray(String[]::new));
