@@ -20,9 +20,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -90,13 +93,38 @@ public class Hotel {
 
     /** Lets a test call the members of a cluster. */
     @RestController
-    static class Reception {
+    static class Reception implements SmartInitializingSingleton {
         @Autowired
         private Desk desk;
+
+        @Autowired
+        private RaftNode node;
+
+        private CompletableFuture<List<String>> firstAnswer;
+
+        /** Asks while the member catches up, which is before its web server starts and before it compares a digest. */
+        @Override
+        public void afterSingletonsInstantiated() {
+            firstAnswer = CompletableFuture.supplyAsync(() -> await().atMost(Duration.ofMinutes(5))
+                    .pollInterval(Duration.ofMillis(20))
+                    .dontCatchUncaughtExceptions()
+                    .ignoreExceptions()
+                    .until(() -> node.status().leaderId() == null ? null : desk.notes(), Objects::nonNull));
+        }
+
+        @GetMapping("/first-answer")
+        List<String> firstAnswer() {
+            return firstAnswer.join();
+        }
 
         @PostMapping("/hotel/{key}")
         List<String> book(@PathVariable String key) {
             return desk.book(key, new Stay()).notes;
+        }
+
+        @PostMapping("/guests/{guest}")
+        List<String> greet(@PathVariable String guest) {
+            return desk.greet(guest);
         }
 
         @GetMapping("/hotel")
@@ -137,6 +165,13 @@ public class Hotel {
             stay.notes.addAll(notes);
             stay.discount = 5;
             return stay;
+        }
+
+        /** Has the same effect in every release. */
+        @ReplicatedCommand("desk.greet")
+        public List<String> greet(String guest) {
+            notes.add("guest: " + guest);
+            return List.copyOf(notes);
         }
 
         private void note(String rule, Supplier<Object> call) {

@@ -64,6 +64,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -108,6 +109,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
     private final LongPredicate isFormerBuild;
+    private final BooleanSupplier mayDifferOnPreview5;
     private final CommandReader reader;
     private final RollbackRules rollbackRules;
     private final Runnable clearCaches;
@@ -138,6 +140,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.retired = parts::retired;
         this.histories = parts::history;
         this.isFormerBuild = parts::isFormerBuild;
+        this.mayDifferOnPreview5 = parts::mayDifferOnPreview5;
         this.dataLoss = parts.dataLoss;
         this.reader = parts.commandReader();
         this.rollbackRules = parts.rollbackRules;
@@ -538,6 +541,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         @Override
         public boolean runsPreview5OrLater(String peer) {
             return versions.runsPreview5OrLater(peer);
+        }
+
+        @Override
+        public boolean mayDifferOnPreview5() {
+            return mayDifferOnPreview5.getAsBoolean();
         }
 
         @Override

@@ -258,6 +258,10 @@ final class ReplicationParts {
                 historySettings().acceptThrough());
     }
 
+    boolean mayDifferOnPreview5() {
+        return advice.mayDifferOnPreview5();
+    }
+
     RetiredBeans retired() {
         return retired;
     }

@@ -1,14 +1,17 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,7 @@ class ReleasedEntriesTests {
     private static final List<Path> application = new ArrayList<>();
 
     private final int port = FreePorts.one();
+    private final List<MemberProcess> members = new ArrayList<>();
 
     @BeforeAll
     static void compileAgainstPreview5() throws Exception {
@@ -77,6 +81,11 @@ class ReleasedEntriesTests {
                 .isZero();
     }
 
+    @AfterEach
+    void stopMembers() {
+        members.forEach(member -> member.stop(false));
+    }
+
     @Test
     void entriesOfPreview5KeepTheirEffect() throws Exception {
         assertReplayed(Release.PREVIEW_5, ON_PREVIEW_5);
@@ -89,30 +98,88 @@ class ReleasedEntriesTests {
 
     @Test
     void upgradedLeaderComputesWhatItsFollowersOfPreview5Compute() throws Exception {
-        List<Path> released = withApplication(ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath());
-        Path work = Files.createDirectories(WORK.resolve("mixed"));
-        List<MemberProcess> members = LocalCluster.MEMBERS.stream()
-                .map(id -> new MemberProcess(id, work))
-                .toList();
-        String sources = "--spring.main.sources=com.example.replay.Hotel,com.example.replay.Hotel$Reception";
-        try {
-            members.forEach(member -> member.start(released, members, sources));
-            members.forEach(MemberProcess::awaitReady);
-            MemberProcess upgraded = members.get(0);
-            JsonNode onPreview5 = upgraded.call("POST", "/hotel/before");
+        List<Path> preview5 = ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath();
+        startCluster("mixed", List.of(preview5, preview5, preview5));
+        MemberProcess upgraded = members.get(0);
+        JsonNode onPreview5 = upgraded.call("POST", "/hotel/before");
 
-            upgraded.stop(true);
-            upgraded.start(withApplication(RollingUpgradeTests.current()), members, sources);
-            upgraded.awaitReady();
-            upgraded.lead();
+        upgraded.stop(true);
+        start(upgraded, RollingUpgradeTests.current());
+        upgraded.awaitReady();
+        upgraded.lead();
 
-            assertThat(upgraded.call("POST", "/hotel/during")).isEqualTo(onPreview5);
-            for (MemberProcess member : members) {
-                assertThat(member.call("GET", "/hotel")).isEqualTo(onPreview5);
-            }
-        } finally {
-            members.forEach(member -> member.stop(false));
+        assertThat(upgraded.call("POST", "/hotel/during")).isEqualTo(onPreview5);
+        for (MemberProcess member : members) {
+            assertThat(member.call("GET", "/hotel")).isEqualTo(onPreview5);
         }
+    }
+
+    @Test
+    void preview5AnswersNoQueryFromAnotherState() throws Exception {
+        JsonNode answered = rollBackLastMemberDuring("other-state", "/hotel/missed");
+        MemberProcess rolledBack = members.get(2);
+
+        await("the member stops serving; see " + rolledBack.log())
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> Files.readString(rolledBack.log()).contains("stops serving"));
+        rolledBack.call("POST", "/actuator/raft/repair");
+
+        assertThat(rolledBack.call("GET", "/first-answer")).isEqualTo(answered);
+    }
+
+    @Test
+    void preview5ServesInAnIdleClusterIfItHasTheSameState() throws Exception {
+        JsonNode answered = rollBackLastMemberDuring("same-state", "/guests/ann");
+
+        assertThat(members.get(2).call("GET", "/hotel")).isEqualTo(answered);
+    }
+
+    @Test
+    void leaderTakesNoCommandsBetweenPreviews5And6() throws Exception {
+        startCluster(
+                "three-releases",
+                List.of(
+                        RollingUpgradeTests.current(),
+                        ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath(),
+                        ReleaseBuild.of(Release.PREVIEW_6).recorderClassPath()));
+        MemberProcess leader = members.get(0);
+        leader.lead();
+
+        assertThat(leader.http().send("POST", "/hotel/refused").body()).contains("previews 5 and 6");
+
+        members.get(2).stop(true);
+        start(members.get(2), RollingUpgradeTests.current());
+        JsonNode answered = leader.call("POST", "/hotel/taken");
+        for (MemberProcess member : members) {
+            assertThat(member.call("GET", "/hotel")).isEqualTo(answered);
+        }
+    }
+
+    /** Returns the answer to a command that runs while the last member is down, so that its replay record lacks the command. */
+    private JsonNode rollBackLastMemberDuring(String name, String command) throws Exception {
+        startCluster(name, Collections.nCopies(3, RollingUpgradeTests.current()));
+        members.get(0).call("POST", "/guests/first");
+        members.get(2).stop(true);
+        JsonNode answered = members.get(0).call("POST", command);
+        start(members.get(2), ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath());
+        return answered;
+    }
+
+    private void startCluster(String name, List<List<Path>> releases) throws IOException {
+        Path work = Files.createDirectories(WORK.resolve(name));
+        LocalCluster.MEMBERS.forEach(id -> members.add(new MemberProcess(id, work)));
+        for (int i = 0; i < members.size(); i++) {
+            start(members.get(i), releases.get(i));
+        }
+        members.forEach(MemberProcess::awaitReady);
+    }
+
+    private void start(MemberProcess member, List<Path> raftify) {
+        member.start(
+                withApplication(raftify),
+                members,
+                "--spring.main.sources=com.example.replay.Hotel,com.example.replay.Hotel$Reception",
+                "--spring.web.error.include-message=always");
     }
 
     private void assertReplayed(Release release, List<String> answer) throws Exception {

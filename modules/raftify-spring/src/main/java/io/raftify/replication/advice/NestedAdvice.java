@@ -70,6 +70,7 @@ public final class NestedAdvice {
     private final Set<String> namedAtStartup = ConcurrentHashMap.newKeySet();
     private volatile IntSupplier formatLevel = () -> 1;
     private volatile BooleanSupplier ofPreview5 = () -> false;
+    private volatile boolean mayDifferOnPreview5;
 
     /** Numbers the tasks of the running command. */
     private final Map<CommandContext, AsyncTask> starters = Collections.synchronizedMap(new WeakHashMap<>());
@@ -83,6 +84,11 @@ public final class NestedAdvice {
     public void followEntries(IntSupplier level, BooleanSupplier ofPreview5) {
         this.formatLevel = level;
         this.ofPreview5 = ofPreview5;
+    }
+
+    /** Whether a checked call has advice for which preview 5 has another rule. */
+    public boolean mayDifferOnPreview5() {
+        return mayDifferOnPreview5;
     }
 
     /** Applies the rules to a bean's proxies. The methods are its commands and queries. */
@@ -240,6 +246,9 @@ public final class NestedAdvice {
             if (installed instanceof CommandAwareAdvisor
                     && (replicated.contains(method) || (kind != AdviceKind.ASYNC && kind != AdviceKind.LEADER_ONLY))) {
                 needingRules.add(name);
+                if (hasOtherRuleInPreview5(kind, call)) {
+                    mayDifferOnPreview5 = true;
+                }
                 if (skipped) {
                     nameSkipped(name, kind);
                 }
@@ -248,6 +257,14 @@ public final class NestedAdvice {
             }
         }
         return problems;
+    }
+
+    private static boolean hasOtherRuleInPreview5(AdviceKind kind, NestedCall call) {
+        return switch (kind) {
+            case TRANSACTION, RETRY -> call.external() != call.externalInPreview5();
+            case VALIDATION -> call.ownViolationMessage();
+            default -> false;
+        };
     }
 
     /** Warns if the skipped advice can change what the method returns or throws. */

@@ -15,7 +15,6 @@ import io.raftify.replication.divergence.DisabledCommands;
 import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
-import io.raftify.replication.wire.LeaderNote;
 import io.raftify.replication.wire.PeerQuestion;
 import io.raftify.replication.wire.StandingReport;
 import io.raftify.replication.wire.StoredSummary;
@@ -470,6 +469,10 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public @Nullable String refusal(long term) {
         Shell shell = shell();
+        if (shell.company().preview5() && shell.company().preview6() && state.mayDifferOnPreview5()) {
+            return "it takes no commands, because members run previews 5 and 6 of raftify, which can apply this"
+                    + " application's commands differently. Upgrade the members that run preview 6";
+        }
         if ((shell.company().earlierRelease() && !shell.isDoubted())
                 || (shell.takesCommands() && shell.ledTerm() == term)) {
             return null;
@@ -497,15 +500,8 @@ public final class Deployment implements Referee, AutoCloseable {
     @Override
     public byte[] note() {
         Shell shell = shell();
-        Peers.Company company = shell.company();
-        if (company.earlierRelease()) {
-            // Without the flag, this note is empty.
-            return LeaderNote.newBuilder()
-                    .setBesidePreview5(shell.peers.isBesidePreview5())
-                    .build()
-                    .toByteArray();
-        }
-        return notes.write(new NoteWriter.Content(build(), shell.ledTerm(), company, shell.ask(Agreement::note)));
+        return notes.write(new NoteWriter.Content(
+                build(), shell.ledTerm(), shell.company(), state.mayDifferOnPreview5(), shell.ask(Agreement::note)));
     }
 
     @Override

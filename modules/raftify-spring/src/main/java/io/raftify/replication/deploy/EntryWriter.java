@@ -17,7 +17,7 @@ public final class EntryWriter implements Referee {
 
     /** Whether the leader ran preview 5, or had a follower that did. An entry without a note does not show its release. */
     static boolean isPreview5(LeaderNote note) {
-        return note.getEarlierBuild() != 0 || note.getBesidePreview5();
+        return (note.getEarlierBuild() != 0 && note.getBuild() == 0) || note.getBesidePreview5();
     }
 
     /** Whether the current entry is applied as preview 5 applies it. */

@@ -47,6 +47,9 @@ public interface LocalState {
     /** False also if the peer has not been heard yet. */
     boolean runsPreview5OrLater(String peer);
 
+    /** Whether a command can reach advice for which preview 5 has another rule. */
+    boolean mayDifferOnPreview5();
+
     /** Delivers the events that may leave the member, and returns whether others still wait. */
     boolean releaseEvents();
 

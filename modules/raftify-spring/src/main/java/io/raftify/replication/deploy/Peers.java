@@ -114,32 +114,33 @@ final class Peers {
     }
 
     boolean knowsPreview5() {
-        return reports().entrySet().stream()
-                .anyMatch(peer -> peer.getValue().getBuild() == 0 && runsPreview5OrLater.test(peer.getKey()));
+        return reports().entrySet().stream().anyMatch(peer -> runsPreview5(peer.getKey(), peer.getValue()));
     }
 
-    /** Whether this member or a running peer has heard a member of preview 5. */
-    boolean isBesidePreview5() {
-        return knowsPreview5() || anyRunningPeer(StandingReport::getKnowsPreview5);
-    }
-
-    private boolean anyRunningPeer(Predicate<StandingReport> condition) {
-        return reports().entrySet().stream()
-                .anyMatch(peer -> condition.test(peer.getValue()) && !isSilent(peer.getKey()));
+    private boolean runsPreview5(String peer, StandingReport report) {
+        return report.getBuild() == 0 && runsPreview5OrLater.test(peer);
     }
 
     /** What the reports say about the cluster as a whole. */
     Company company(long build) {
-        Collection<StandingReport> reports = reports().values();
-        // A member that has restarted cannot hear an older one that is down, and has to follow the same protocol as the
-        // others.
-        boolean earlierRelease = knowsEarlierRelease() || anyRunningPeer(StandingReport::getKnowsEarlierRelease);
+        boolean earlierRelease = false;
+        boolean preview5 = false;
+        boolean preview6 = false;
+        boolean otherBuild = false;
+        boolean allMayStandBy = mayStandBy;
+        for (Map.Entry<String, StandingReport> peer : reports().entrySet()) {
+            StandingReport report = peer.getValue();
+            // After a restart, only the running peers can tell this member of an older member that is down.
+            boolean running = !isSilent(peer.getKey());
+            earlierRelease |= report.getBuild() == 0 || (running && report.getKnowsEarlierRelease());
+            preview5 |= runsPreview5(peer.getKey(), report) || (running && report.getKnowsPreview5());
+            preview6 |= report.getBuild() != 0 && !report.hasPreparation();
+            otherBuild |= report.getBuild() != 0 && report.getBuild() != build;
+            allMayStandBy &= report.getMayStandBy();
+        }
         boolean alone = member.peers().isEmpty();
-        return new Company(
-                alone,
-                earlierRelease,
-                reports.stream().anyMatch(report -> report.getBuild() != 0 && report.getBuild() != build),
-                mayStandBy && !alone && !earlierRelease && reports.stream().allMatch(StandingReport::getMayStandBy));
+        boolean standbys = allMayStandBy && !alone && !earlierRelease;
+        return new Company(alone, earlierRelease, preview5, preview6, otherBuild, standbys);
     }
 
     /**
@@ -147,8 +148,16 @@ final class Peers {
      *
      * @param alone whether there are none
      * @param earlierRelease whether one of them does not know these rules. The members then vote on their digests instead
+     * @param preview5 whether one of them runs preview 5, which is such a release
+     * @param preview6 whether one of them runs preview 6
      * @param otherBuild whether one of them runs another build
      * @param standbys whether there are some, and all members stand by where they differ from another build
      */
-    record Company(boolean alone, boolean earlierRelease, boolean otherBuild, boolean standbys) {}
+    record Company(
+            boolean alone,
+            boolean earlierRelease,
+            boolean preview5,
+            boolean preview6,
+            boolean otherBuild,
+            boolean standbys) {}
 }

@@ -29,6 +29,9 @@ public final class DigestSampler {
     private long second;
     private long announcedIndex;
 
+    /** Whether a mark has taken the place of the announcement at that index. */
+    private boolean marked;
+
     /**
      * Creates a sampler.
      *
@@ -67,11 +70,19 @@ public final class DigestSampler {
     public void announce(long index) {
         if (index != announcedIndex && background.isAvailable() && !checkpoints.isSampling()) {
             announcedIndex = index;
-            if (checkpoints.requestMark()) {
+            marked = checkpoints.requestMark();
+            if (marked) {
                 background.charge(markCost);
             } else {
                 take(index);
             }
+        }
+    }
+
+    /** A member that reads no marks has appeared, so a state that only a mark has compared is still to be announced. */
+    public void forgetMark() {
+        if (marked) {
+            announcedIndex = 0;
         }
     }
 

@@ -354,6 +354,9 @@ public final class History {
     /** No command has followed the one at this index for a moment. */
     public void idle(long index) {
         if (check == null && counts) {
+            if (deployments.test(Deployment::isBesideEarlierRelease)) {
+                sampler.forgetMark();
+            }
             sampler.announce(index);
             if (index != copiedIndex && copying.isAvailable()) {
                 copying.spend(() -> copy(index));
