@@ -56,6 +56,30 @@ class AllMembersReturnTests {
     }
 
     @Test
+    void harmlessEditServesAfterAllHaveStoppedWhileOnlyATimerRan() {
+        try (Members members = new Members(3, directory, Ticking.class, SHORT_CALLS).start()) {
+            String leader = members.leader();
+            List<String> followers = members.others(leader);
+            long before = PATIENTLY.until(() -> ticks(members, leader), ticks -> ticks > 1);
+            followers.forEach(members::stop);
+            PATIENTLY.until(() -> !members.status(leader).leading());
+            members.stop(leader);
+
+            ALL.forEach(id -> members.with(id, List.of(HARMLESS)));
+            members.startOnly(leader, followers.get(1));
+            members.startOnly(followers.get(0));
+
+            long after = ticks(members, leader);
+            assertThat(after).isGreaterThanOrEqualTo(before);
+            ALL.forEach(id -> PATIENTLY.until(() -> ticks(members, id) > after));
+        }
+    }
+
+    private static long ticks(Members members, String id) {
+        return BookingCluster.answer(members.bean(id, Ticking.Ticker.class)::ticks);
+    }
+
+    @Test
     void changedRuleDecidesACommandThatHasReachedNobodyOnceAllMembersAreBack() {
         try (BookingCluster cluster = new BookingCluster(3, directory, SHORT_CALLS, SHORT_QUERIES)) {
             List<String> lastOneFirst = stopAllWithACommandThatNobodyHasRun(cluster);

@@ -51,6 +51,8 @@ class Booking {
         private final CountDownLatch ended = new CountDownLatch(1);
         volatile Snapshots snapshots;
         volatile long digestError;
+        volatile boolean digestFails;
+        final AtomicInteger failedDigests = new AtomicInteger();
 
         Faults(Snapshots snapshots) {
             this.snapshots = snapshots;
@@ -59,6 +61,7 @@ class Booking {
         void end() {
             snapshots = Snapshots.WORK;
             digestError = 0;
+            digestFails = false;
             ended.countDown();
         }
 
@@ -143,6 +146,10 @@ class Booking {
 
         @Override
         public byte[] digest() {
+            if (faults.digestFails) {
+                faults.failedDigests.incrementAndGet();
+                throw new IllegalStateException("The test lets this digest fail");
+            }
             return bytesOf(total + faults.digestError);
         }
 

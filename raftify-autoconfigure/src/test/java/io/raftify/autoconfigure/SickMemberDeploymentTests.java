@@ -152,6 +152,25 @@ class SickMemberDeploymentTests {
         }
     }
 
+    @Test
+    void leaderWhoseDigestFailsServesAndSwitchesOnceItSucceeds() {
+        try (BookingCluster cluster = new BookingCluster(3, directory)) {
+            String leader = cluster.members.leader();
+            List<String> followers = cluster.members.others(leader);
+            cluster.faults(leader).digestFails = true;
+            cluster.pay(leader, "before");
+            PATIENTLY.until(() -> cluster.faults(leader).failedDigests.get() > 0);
+
+            assertThat(cluster.pay(leader, "during")).isEqualTo(240);
+            cluster.assertTotalEverywhere(240);
+
+            cluster.faults(leader).end();
+            followers.forEach(id -> cluster.redeploy(id, HARMLESS));
+            cluster.awaitDecision(followers.get(0));
+            assertThat(cluster.pay(leader, "after")).isEqualTo(320);
+        }
+    }
+
     /** Pays again and again, and requires that the leader is willing to take commands all the time. Returns the total. */
     private static long payWithoutAPause(BookingCluster cluster, String leader) {
         Referee referee = Referee.of(machine(cluster, leader));

@@ -33,7 +33,7 @@ class SlowCopyTests {
 
     @Test
     void leaderAnswersTheQueriesThatWaitForASlowCopy() throws Exception {
-        try (Members members = new Members(3, directory, Application.class, "raftify.read.timeout=5m").start()) {
+        try (Members members = new Members(3, directory, Application.class, "raftify.read.timeout=20s").start()) {
             Till leader = members.bean(members.leader(), Till.class);
             answer(() -> leader.pay(80));
             String id = members.follower();

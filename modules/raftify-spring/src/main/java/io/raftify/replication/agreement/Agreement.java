@@ -977,9 +977,13 @@ public final class Agreement {
                 .thenComparing(peer -> (peer.waitsFor() != null) == serves);
     }
 
-    /** A follower can be seconds behind, as after its start. The copy of a small state stalls the leader for much less. */
+    /**
+     * After a switch, the followers of the new build have just started, and can be seconds behind. The copy of a small state stalls the
+     * leader for much less.
+     */
     private boolean isFollowerNotWorthWaitingFor(Report peer) {
-        return canHold && peer.waitsFor() == null && peer.sealedMark() < lastSeal.mark();
+        boolean mayBeBehind = peer.waitsFor() == null && peer.sealedMark() < lastSeal.mark();
+        return mayBeBehind && canHold && replaced.contains(build);
     }
 
     private static boolean isUsableBy(long build, Report peer) {

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -44,7 +45,8 @@ public final class QueryCaller {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Paces the checks of whether a waiting query should go to the leader. */
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor SOON = CompletableFuture.delayedExecutor(
+            100, TimeUnit.MILLISECONDS, task -> ForkJoinPool.commonPool().execute(task));
 
     /** In place of a query's result, if the state has to be confirmed first. */
     private static final Object IN_DOUBT = new Object();
@@ -224,9 +226,14 @@ public final class QueryCaller {
                     && !Thread.currentThread().isInterrupted();
         }
 
-        /** A query that waits goes to the leader as soon as a new query would. Returns whether its wait must end for that. */
+        /**
+         * Returns whether the wait must end, so that the leader answers before the timeout. The query waits here for half of its time,
+         * because on the leader the timeout also limits how long it may run.
+         */
         private boolean divert() {
-            if (!shouldAskLeader()) {
+            MethodInvocation call = forwardable;
+            boolean late = left().compareTo(timeout.dividedBy(2)) <= 0;
+            if (call == null || !late || !shouldAskLeader() || forwarded.find(call) == null) {
                 return false;
             }
             diverted = true;
@@ -271,6 +278,7 @@ public final class QueryCaller {
                 return fresh;
             }
             CompletableFuture<Long> wait = fresh.copy();
+            var unused = wait.whenComplete((index, failure) -> fresh.cancel(true));
             SOON.execute(() -> endIfDiverted(wait));
             return wait;
         }
@@ -290,7 +298,7 @@ public final class QueryCaller {
         private CompletableFuture<Long> freshHere() {
             if (position != null && position.index() > 0 && wanted.consistency() != ReadConsistency.LINEARIZABLE) {
                 // First, since what is found out about the state's age grows old while this waits.
-                return member.awaitApplied(position.index(), timeout).thenCompose(seen -> asWanted());
+                return member.awaitApplied(position.index(), left()).thenCompose(seen -> asWanted());
             }
             return asWanted();
         }

@@ -490,22 +490,29 @@ class AvailabilityScriptTests {
     }
 
     @Test
-    void memberWaitsForAFollowerThatIsBehindOnlyIfTheStateIsLarge() {
-        assertThat(sourceBesideAFollowerThatIsBehind(true)).isEqualTo("n0");
-        assertThat(sourceBesideAFollowerThatIsBehind(false)).isEqualTo("n2");
+    void onlyAReplacedBuildWithASmallStatePassesOverAFollowerThatIsBehind() {
+        assertThat(copiesFromTheLeader(NEW_LOG_MESSAGE, true)).isTrue();
+        assertThat(copiesFromTheLeader(NEW_LOG_MESSAGE, false)).isFalse();
+        assertThat(copiesFromTheLeader(X, true)).isFalse();
     }
 
-    private static String sourceBesideAFollowerThatIsBehind(boolean smallState) {
-        Script cluster = new Script(3, 0, X);
+    /** Member 0 runs X and needs a copy. The other follower has not reported the last seal. */
+    private static boolean copiesFromTheLeader(Build others, boolean smallState) {
+        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
         cluster.call(Call.PLAIN);
-        Report beforeTheSeal = cluster.member(2).rules().report();
-        cluster.member(0).step(new Event.ComparisonDue());
+        cluster.redeploy(1, others);
+        cluster.redeploy(2, others);
+        cluster.perform(Kind.ELECT, 1);
         cluster.settle();
-        Agreement rules = cluster.member(1).rules();
+        Report beforeTheSeal = cluster.member(2).rules().report();
+        cluster.member(1).step(new Event.ComparisonDue());
+        cluster.settle();
+        Agreement rules = cluster.member(0).rules();
         rules.step(new Event.Heard(beforeTheSeal));
         rules.step(new Event.Runs(X.id(), smallState));
 
-        return ((Action.RequestCopy) rules.step(new Event.Failed()).get(0)).peer();
+        return rules.step(new Event.Failed())
+                .contains(new Action.RequestCopy("n1", rules.report().index()));
     }
 
     @Test
