@@ -25,6 +25,15 @@ class AgreementSimulationTests {
     }
 
     @Test
+    void parallelRunsReachTheSameSituationsAsSequentialOnes() {
+        Simulation sequential = new Simulation();
+        Simulation parallel = new Simulation();
+
+        assertThat(parallel.runInParallel(SEED, 100)).isEqualTo(sequential.run(SEED, 100));
+        assertThat(parallel.reached()).isNotEmpty().isEqualTo(sequential.reached());
+    }
+
+    @Test
     void failingRunShrinksToTheStepsThatCauseIt() {
         Build original = new Build(1, 1, Build.ALL_FIELDS, false);
         Build editedUnderTheSameId = new Build(1, 2, Build.ALL_FIELDS, false);
@@ -46,7 +55,7 @@ class AgreementSimulationTests {
     private static void simulate(int runs) {
         System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.rounds=" + runs);
         Simulation simulation = new Simulation();
-        Simulation.Failure failure = simulation.run(SEED, runs);
+        Simulation.Failure failure = simulation.runInParallel(SEED, runs);
         if (failure != null) {
             Simulation.Failure shortest = failure.shrink();
             System.out.println(shortest.story());

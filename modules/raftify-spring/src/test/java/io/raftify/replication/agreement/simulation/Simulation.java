@@ -1,9 +1,13 @@
 package io.raftify.replication.agreement.simulation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Performs seeded runs, and shrinks the first one that fails. */
@@ -44,8 +48,11 @@ final class Simulation {
         }
     }
 
+    /** The runs that the cores share at a time. It limits the work that follows a failure. */
+    private static final int BATCH = 10_000;
+
     /** For each situation, the number of runs that have reached it. */
-    private final Map<Reached, Long> reached = new EnumMap<>(Reached.class);
+    private final Map<Reached, Long> reached = Collections.synchronizedMap(new EnumMap<>(Reached.class));
 
     Map<Reached, Long> reached() {
         return reached;
@@ -57,6 +64,22 @@ final class Simulation {
             Failure failure = run(seed);
             if (failure != null) {
                 return failure;
+            }
+        }
+        return null;
+    }
+
+    /** Gives the same result as {@link #run(long, int)}, but uses all cores. */
+    @Nullable Failure runInParallel(long firstSeed, int runs) {
+        long end = firstSeed + runs;
+        for (long from = firstSeed; from < end; from += BATCH) {
+            Optional<Failure> failure = LongStream.range(from, Math.min(from + BATCH, end))
+                    .parallel()
+                    .mapToObj(this::run)
+                    .filter(Objects::nonNull)
+                    .findFirst();
+            if (failure.isPresent()) {
+                return failure.get();
             }
         }
         return null;

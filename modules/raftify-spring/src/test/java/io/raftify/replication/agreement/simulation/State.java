@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param command the index of the last command
  * @param outcome the outcome of that command
+ * @param beforeBlock the nearest ancestor whose time is in another block, which lets {@link #at} skip the states in between
  * @param time twice the index of the entry that produced this state; odd if the state was changed outside a command after that entry
  * @param taint a hash of the hidden inputs and the changes outside commands that have affected this state
  * @param foreign the last command that a build other than the deciding one has run
@@ -21,11 +22,15 @@ record State(
         int command,
         long outcome,
         @Nullable State previous,
+        @Nullable State beforeBlock,
         int time,
         long taint,
         int foreign) {
 
-    static final State INITIAL = new State(0, Field.EMPTY, Field.EMPTY, 0, 0, 0, null, 0, 0, 0);
+    /** The number of consecutive times that form a block. */
+    private static final int BLOCK = 32;
+
+    static final State INITIAL = new State(0, Field.EMPTY, Field.EMPTY, 0, 0, 0, null, null, 0, 0, 0);
 
     /**
      * An optional field, whose value is 0 while it has no data.
@@ -111,6 +116,7 @@ record State(
                 index,
                 result,
                 this,
+                lastBeforeBlockOf(2 * index),
                 2 * index,
                 hidden ? mix(mix(taint, index), input) : taint,
                 decides ? foreign : index);
@@ -126,6 +132,7 @@ record State(
                 command,
                 outcome,
                 this,
+                lastBeforeBlockOf(2 * index + 1),
                 2 * index + 1,
                 mix(mix(taint, index), 100L + amount),
                 foreign);
@@ -140,7 +147,18 @@ record State(
         }
         return build.strict()
                 ? null
-                : new State(value, newFirst, newSecond, outcomes, command, outcome, previous, time, taint, foreign);
+                : new State(
+                        value,
+                        newFirst,
+                        newSecond,
+                        outcomes,
+                        command,
+                        outcome,
+                        previous,
+                        beforeBlock,
+                        time,
+                        taint,
+                        foreign);
     }
 
     Field field(int number) {
@@ -151,9 +169,14 @@ record State(
     State at(long index) {
         State state = this;
         while (state.time > 2 * index && state.previous != null) {
-            state = state.previous;
+            boolean wholeBlockIsLater = state.time - state.time % BLOCK > 2 * index;
+            state = wholeBlockIsLater && state.beforeBlock != null ? state.beforeBlock : state.previous;
         }
         return state;
+    }
+
+    private @Nullable State lastBeforeBlockOf(int nextTime) {
+        return nextTime / BLOCK == time / BLOCK ? beforeBlock : this;
     }
 
     Digest digest() {
