@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +32,9 @@ import tools.jackson.databind.json.JsonMapper;
 class TasksUpgradeTests {
 
     private static final String UPGRADE = "/actuator/raft/upgrade";
+
+    /** A view has hundreds of rows, so frequent requests would take the CPU time that the effects need. */
+    private static final Duration VIEW_INTERVAL = Duration.ofMillis(500);
 
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<Path> current = Jvm.classPath().stream()
@@ -154,7 +158,7 @@ class TasksUpgradeTests {
 
     /** Makes a member the leader, so that it attempts every effect, and compares all members with what was scheduled. */
     private void assertWhole(MemberProcess leader, int level) {
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+        await().atMost(LocalCluster.TIMEOUT).pollInterval(VIEW_INTERVAL).untilAsserted(() -> {
             leader.lead();
             assertThat(view(leader).failed()).hasSameSizeAs(effects.keySet());
         });
@@ -198,6 +202,7 @@ class TasksUpgradeTests {
         int pending = view(members.get(0)).timers().size();
         for (MemberProcess member : members) {
             await().atMost(LocalCluster.TIMEOUT)
+                    .pollInterval(VIEW_INTERVAL)
                     .until(
                             () -> view(member),
                             view -> view.effects().isEmpty() && view.timers().size() < pending);

@@ -39,6 +39,7 @@ final class Instance {
     private final List<String> properties;
     private final ReadWriteLock rotation = new ReentrantReadWriteLock(true);
     private volatile boolean inRotation;
+    private volatile boolean answered;
     private volatile Build build;
 
     Instance(String name, Build build, List<String> properties, Path work) {
@@ -65,6 +66,7 @@ final class Instance {
                 libraries() + File.pathSeparator + next.classes(),
                 "com.example.ledger.LedgerApplication",
                 arguments);
+        answered = false;
         SharedClasses.start(process, builder);
         inRotation = true;
     }
@@ -98,6 +100,11 @@ final class Instance {
         }
     }
 
+    /** Whether the process runs, but has not yet answered a request. It does so before its member starts. */
+    boolean isLoading() {
+        return !answered && process.isAlive();
+    }
+
     Status status() {
         Answer answer = ask("status");
         if (!answer.returned()) {
@@ -125,8 +132,9 @@ final class Instance {
                 .POST(HttpRequest.BodyPublishers.ofString(request))
                 .build();
         try {
-            return Answer.parse(
-                    HTTP.send(post, HttpResponse.BodyHandlers.ofString()).body());
+            String body = HTTP.send(post, HttpResponse.BodyHandlers.ofString()).body();
+            answered = true;
+            return Answer.parse(body);
         } catch (IOException down) {
             return new Answer(Answer.Kind.UNKNOWN, down.toString());
         } catch (InterruptedException interrupted) {
