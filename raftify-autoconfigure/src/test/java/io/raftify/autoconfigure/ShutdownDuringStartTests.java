@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.member.FreePorts;
 import io.raftify.testing.JavaProcess;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,8 +122,7 @@ class ShutdownDuringStartTests {
     /** Sends SIGTERM once the application has logged a text, and returns all of its output. */
     private String terminateAt(String text, String... settings) throws Exception {
         Path log = directory.resolve("log");
-        ProcessBuilder java =
-                Processes.java(List.of("-XX:TieredStopAtLevel=1"), Application.class, arguments(settings));
+        ProcessBuilder java = Processes.java(QuickStart.options(), Application.class, arguments(settings));
         try (JavaProcess process = new JavaProcess(log, PATIENCE).start(java)) {
             await().atMost(PATIENCE)
                     .until(() -> !process.isAlive() || Files.readString(log).contains(text));

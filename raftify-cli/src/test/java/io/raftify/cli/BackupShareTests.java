@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,8 +59,7 @@ class BackupShareTests {
                         new ProcessBuilder(COMPILER.toString(), "-shared", "-fPIC", "-o", library, source),
                         Duration.ofMinutes(1))
                 .successfully();
-        ProcessBuilder jvm =
-                Processes.java(List.of("-XX:TieredStopAtLevel=1"), BackupShareTests.class, List.of(directory));
+        ProcessBuilder jvm = Processes.java(QuickStart.options(), BackupShareTests.class, List.of(directory));
         jvm.environment().put("LD_PRELOAD", library);
 
         Processes.run(jvm, Duration.ofMinutes(5)).successfully();

@@ -8,6 +8,7 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ class InaccessibleFilesTests {
     @ParameterizedTest
     @ValueSource(strings = {"file", "lmdb", "rocksdb"})
     void messagesNameTheOwnerAndNothingIsRepaired(String store, @TempDir Path directory) throws Exception {
-        ProcessBuilder jvm = Processes.java(
-                List.of("-XX:TieredStopAtLevel=1"), InaccessibleFilesTests.class, List.of(store, directory));
+        ProcessBuilder jvm =
+                Processes.java(QuickStart.options(), InaccessibleFilesTests.class, List.of(store, directory));
         if (System.getProperty("user.name").equals("root")) {
             jvm.command().addAll(0, List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all"));
         }

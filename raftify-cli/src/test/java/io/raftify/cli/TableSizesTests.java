@@ -15,6 +15,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.storage.DurableFiles;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,7 +159,8 @@ class TableSizesTests {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.contains("springframework") || entry.contains("spring-core"))
                 .collect(Collectors.joining(File.pathSeparator));
-        ProcessBuilder java = Processes.java(List.of(), classPath, Raftify.class, List.of("status", directory));
+        ProcessBuilder java =
+                Processes.java(QuickStart.options(), classPath, Raftify.class, List.of("status", directory));
         return Processes.run(java, Duration.ofMinutes(5)).output();
     }
 

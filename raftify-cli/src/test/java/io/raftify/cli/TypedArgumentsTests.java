@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -230,7 +231,7 @@ class TypedArgumentsTests {
     @Test
     @Tag("slow")
     void usageDoesNotShowCredentialsFromTheEnvironment() throws Exception {
-        ProcessBuilder builder = Processes.java(List.of(), Raftify.class, List.of("call"));
+        ProcessBuilder builder = Processes.java(QuickStart.options(), Raftify.class, List.of("call"));
         builder.environment().put("RAFTIFY_AT", "ann:hunter%32@" + address);
         builder.environment().put("RAFTIFY_SERVICE", "ann:hunter2@" + address);
 

@@ -9,6 +9,7 @@ import io.raftify.client.CallFailedException;
 import io.raftify.client.RaftClient;
 import io.raftify.member.FreePorts;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import io.raftify.transport.grpc.TestAuthority;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ class UnderscoreHostTests {
     void allConnect(String scheme, @TempDir Path directory) throws Exception {
         Path hosts =
                 Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost shop_app_1 shop_app_2 other_app\n");
-        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + hosts);
+        List<String> options = QuickStart.options("-Djdk.net.hosts.file=" + hosts);
 
         Processes.run(
                         Processes.java(options, UnderscoreHostTests.class, List.of(scheme, directory)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.example.cards.CardsApplication;
 import io.raftify.testing.JavaProcess;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.List;
 /** An instance in its own JVM, as on the page. */
 record ProcessInstance(JavaProcess process) implements Instance {
 
-    private static final List<String> OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+    private static final List<String> OPTIONS = QuickStart.options("-Xmx256m");
 
     static Instance start(Path directory, Path log, Path classes, List<String> arguments) {
         String classPath = classes + File.pathSeparator + Project.libraries();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,7 @@ class OptionalLibrariesTests {
                 "--raftify.proposal.timeout=60s",
                 "--raftify.coordination." + adapter + ".enabled=true",
                 "--raftify.coordination.metadata-store.enabled=" + adapter.equals("lock-registry"));
-        ProcessBuilder jvm = Processes.java(List.of("-XX:TieredStopAtLevel=1"), classPath, Main.class, arguments);
+        ProcessBuilder jvm = Processes.java(QuickStart.options(), classPath, Main.class, arguments);
         assertThat(Processes.run(jvm, Duration.ofMinutes(3)).output()).contains("The adapter works: true");
     }
 

@@ -1,6 +1,7 @@
 package io.raftify.storage;
 
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,7 +23,7 @@ public final class ForkedJvm implements AutoCloseable {
     }
 
     public static ForkedJvm run(Class<?> main, List<String> options, Object... arguments) throws IOException {
-        List<String> all = new ArrayList<>(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        List<String> all = new ArrayList<>(QuickStart.options("-Xmx128m"));
         all.addAll(options);
         return new ForkedJvm(Processes.java(all, main, List.of(arguments)).start());
     }

@@ -53,7 +53,8 @@ public final class Processes {
 
     /** A JVM that starts quickly, at the cost of peak speed. Its class path is in {@code CLASSPATH}, as {@link SharedClasses} requires. */
     public static ProcessBuilder quickJava(List<String> options, String classPath, String main, List<?> arguments) {
-        List<String> command = new ArrayList<>(List.of(jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        List<String> command = new ArrayList<>(List.of(jdkTool("java")));
+        command.addAll(QuickStart.options());
         command.addAll(options);
         command.add(main);
         arguments.forEach(argument -> command.add(argument.toString()));

@@ -4,6 +4,7 @@ import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.TransportSecurity;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import io.raftify.transport.TestMembers;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ class DialingTests extends MembersTest {
     void algorithmsThatTlsDisablesAreRefusedInAChain() throws Exception {
         Path rules = Files.writeString(
                 directory.resolve("java.security"), "jdk.tls.disabledAlgorithms=SHA256withRSA, SHA384withRSA\n");
-        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Djava.security.properties=" + rules);
+        List<String> options = QuickStart.options("-Djava.security.properties=" + rules);
 
         Processes.run(Processes.java(options, DialingTests.class, List.of(directory)), Duration.ofMinutes(3))
                 .successfully();

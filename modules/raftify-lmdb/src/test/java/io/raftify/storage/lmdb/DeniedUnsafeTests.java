@@ -9,6 +9,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class DeniedUnsafeTests {
     }
 
     private String run(String... options) throws Exception {
-        List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=deny"));
+        List<String> all = new ArrayList<>(QuickStart.options("--sun-misc-unsafe-memory-access=deny"));
         all.addAll(List.of(options));
         return Processes.run(Processes.java(all, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3))
                 .output();

@@ -3,6 +3,7 @@ package io.raftify.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ class UnloadableLibraryTests {
 
     @Test
     void tablesStayInTheHeapAndMoveToDiskOnceTheLibraryLoads(@TempDir Path root) throws Exception {
-        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dlmdbjava.extract.dir=" + root.resolve("absent"));
+        List<String> options = QuickStart.options("-Dlmdbjava.extract.dir=" + root.resolve("absent"));
         ProcessBuilder jvm =
                 Processes.java(options, WithoutLibrary.class, List.of(root)).directory(root.toFile());
         assertThat(Processes.run(jvm, Duration.ofMinutes(2)).successfully())

@@ -2,6 +2,7 @@ package io.raftify.chaos.process;
 
 import io.raftify.member.FreePorts;
 import io.raftify.node.StorageType;
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ public final class Loopback implements Hosts {
     static final Duration DEADLINE = Duration.ofSeconds(2);
 
     /** Quick to start, and small: three of them share a machine with their clients. */
-    static final List<String> JVM_OPTIONS = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    static final List<String> JVM_OPTIONS = QuickStart.options("-Xmx256m");
 
     private final Path work;
     private final Duration deadline;

@@ -6,6 +6,7 @@ import io.raftify.chaos.process.Wire.Answer;
 import io.raftify.chaos.process.Wire.Request;
 import io.raftify.chaos.round.Await;
 import io.raftify.testing.JavaProcess;
+import io.raftify.testing.SharedClasses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class MemberProcess {
         this.process = new JavaProcess(log, Duration.ofMinutes(2));
     }
 
-    /** The JVM of this rig, its class path, and a member's settings. */
+    /** The JVM of this rig, and a member's settings. */
     static List<String> java(List<String> jvmOptions, List<String> arguments) {
         return java(jvmOptions, MemberMain.class, arguments);
     }
@@ -62,7 +63,7 @@ final class MemberProcess {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.add(main.getName());
         command.addAll(arguments);
         return command;
     }
@@ -91,7 +92,13 @@ final class MemberProcess {
             }
             ProcessBuilder builder = new ProcessBuilder(all);
             builder.environment().putAll(environment);
-            process.start(builder);
+            builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+            if (environment.containsKey("LD_PRELOAD")) {
+                // A preloaded library can falsify the file times by which the JVM validates an archive.
+                process.start(builder);
+            } else {
+                SharedClasses.start(process, builder);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,6 +3,7 @@ package io.raftify.chaos.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.testing.Processes;
+import io.raftify.testing.QuickStart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,8 +52,7 @@ class IoErrorSweepTests {
         ProcessRounds.need("the I/O error sweep", PreloadedLibrary.missing());
         Path root = directory.toRealPath();
         Files.write(root.resolve("control"), new byte[SweptDisk.COUNT * SweptDisk.RECORD_BYTES]);
-        List<String> options = List.of(
-                "-Xms768m", "-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + root);
+        List<String> options = QuickStart.options("-Xms768m", "-Xmx768m", "-Djava.io.tmpdir=" + root);
         ProcessBuilder builder = Processes.java(options, main, List.of(root));
         builder.command().addAll(List.of(arguments));
         builder.environment().put(PreloadedLibrary.VARIABLE, PreloadedLibrary.compile("iosweep", root));

@@ -3,6 +3,7 @@ package io.raftify.sample.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.testing.QuickStart;
 import io.raftify.testnode.SeaweedFs;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ class BackupIT {
 
     @Test
     void theClusterReturnsWithEverySaleUpToItsLastBackup(@TempDir Path storage) throws Exception {
-        List<String> jvmOptions = new ArrayList<>(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
+        List<String> jvmOptions = new ArrayList<>(QuickStart.options("-Xmx512m"));
         SeaweedFs.CREDENTIALS.forEach((name, value) -> jvmOptions.add("-D" + name + "=" + value));
         String[] arguments = {"backup", "--jvm-options", String.join(" ", jvmOptions)};
         Options options = Options.parse(arguments[0], arguments);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.member.FreePorts;
 import io.raftify.sample.Browser;
 import io.raftify.sample.LocalTool;
+import io.raftify.testing.QuickStart;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,8 @@ class ClientPagesIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final Options options =
-            Options.parse("client-pages", new String[] {"", "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1"});
+    private final Options options = Options.parse(
+            "client-pages", new String[] {"", "--jvm-options", String.join(" ", QuickStart.options("-Xmx512m"))});
 
     @Test
     void seatsSoldThroughOneClientAppearOnTheOtherWhileTheLeaderIsKilled() throws Exception {

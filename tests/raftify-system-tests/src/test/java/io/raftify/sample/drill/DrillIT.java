@@ -2,6 +2,7 @@ package io.raftify.sample.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ class DrillIT {
      */
     private static Options options(String drill, String... more) {
         List<String> args = new ArrayList<>(
-                List.of(drill, "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC", "--clients", "2"));
+                List.of(drill, "--jvm-options", String.join(" ", QuickStart.options("-Xmx512m")), "--clients", "2"));
         args.addAll(List.of(more));
         return Options.parse(drill, args.toArray(String[]::new));
     }

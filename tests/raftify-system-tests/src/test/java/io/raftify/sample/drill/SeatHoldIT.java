@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.sample.Browser;
 import io.raftify.sample.LocalTool;
+import io.raftify.testing.QuickStart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,7 @@ class SeatHoldIT {
 
     @Test
     void holdAndExpiryReachThePagesOfTheSurvivors() throws Exception {
-        String[] arguments = {"seat-hold", "--jvm-options", "-Xmx512m -XX:TieredStopAtLevel=1"};
+        String[] arguments = {"seat-hold", "--jvm-options", String.join(" ", QuickStart.options("-Xmx512m"))};
         try (LocalTool driver = new LocalTool("chromedriver", "--port={port}");
                 Browser buyer = new Browser(driver);
                 Browser watcher = new Browser(driver);

@@ -2,6 +2,7 @@ package io.raftify.sample.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.testing.QuickStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -32,7 +33,10 @@ class UpgradeIT {
         Options options = Options.parse("upgrade", new String[] {
             "upgrade",
             "--jvm-options",
-            "-Xmx512m -XX:TieredStopAtLevel=1 -Draftify.snapshot.entries=25 -Draftify.deployment.standby=false"
+            String.join(
+                    " ",
+                    QuickStart.options(
+                            "-Xmx512m", "-Draftify.snapshot.entries=25", "-Draftify.deployment.standby=false"))
         });
         try (SampleCluster cluster = new SampleCluster(options)) {
             Path next = NextBuild.of(options.jar(), options.work().getParent());
