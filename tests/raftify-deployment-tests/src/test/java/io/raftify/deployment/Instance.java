@@ -39,7 +39,6 @@ final class Instance {
     private final List<String> properties;
     private final ReadWriteLock rotation = new ReentrantReadWriteLock(true);
     private volatile boolean inRotation;
-    private volatile boolean answered;
     private volatile Build build;
 
     Instance(String name, Build build, List<String> properties, Path work) {
@@ -66,7 +65,6 @@ final class Instance {
                 libraries() + File.pathSeparator + next.classes(),
                 "com.example.ledger.LedgerApplication",
                 arguments);
-        answered = false;
         SharedClasses.start(process, builder);
         inRotation = true;
     }
@@ -100,11 +98,6 @@ final class Instance {
         }
     }
 
-    /** Whether the process runs, but has not yet answered a request. It does so before its member starts. */
-    boolean isLoading() {
-        return !answered && process.isAlive();
-    }
-
     Status status() {
         Answer answer = ask("status");
         if (!answer.returned()) {
@@ -132,9 +125,8 @@ final class Instance {
                 .POST(HttpRequest.BodyPublishers.ofString(request))
                 .build();
         try {
-            String body = HTTP.send(post, HttpResponse.BodyHandlers.ofString()).body();
-            answered = true;
-            return Answer.parse(body);
+            return Answer.parse(
+                    HTTP.send(post, HttpResponse.BodyHandlers.ofString()).body());
         } catch (IOException down) {
             return new Answer(Answer.Kind.UNKNOWN, down.toString());
         } catch (InterruptedException interrupted) {

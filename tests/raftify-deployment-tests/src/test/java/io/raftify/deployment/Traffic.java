@@ -31,7 +31,6 @@ final class Traffic implements AutoCloseable {
     private static final List<Book> BOOKS = List.of(Book.values());
     private static final int CALLERS_PER_INSTANCE = 2;
     private static final Duration THINK_TIME = Duration.ofMillis(300);
-    private static final int SLOWDOWN_WHILE_LOADING = 6;
 
     /** Whether some payments exceed the limit. */
     volatile boolean largePayments;
@@ -63,22 +62,12 @@ final class Traffic implements AutoCloseable {
     private void keepCalling(Instance instance, Random random, Predicate<Instance.Status> callable) {
         while (!stopped) {
             instance.ifInRotation(() -> {
-                if (takesTurn(instance, random) && callable.test(instance.status())) {
+                if (callable.test(instance.status())) {
                     callAny(instance, random);
                 }
             });
             LockSupport.parkNanos(random.nextLong(2 * THINK_TIME.toNanos()));
         }
-    }
-
-    /**
-     * Leaves CPU time for a JVM that loads its classes. The callers of that instance keep their rate, so they notice its first answer, and
-     * the full rate meets its member from the start.
-     */
-    private boolean takesTurn(Instance instance, Random random) {
-        return instance.isLoading()
-                || cluster.instances().stream().noneMatch(Instance::isLoading)
-                || random.nextInt(SLOWDOWN_WHILE_LOADING) == 0;
     }
 
     private void callAny(Instance instance, Random random) {
