@@ -61,6 +61,7 @@ class LostOutcomeTests {
             String absent = declineWithoutOneMemberAndCrash(cluster, true);
             cluster.startAll(ALL, NEW_REVISION, NEW_FEE);
             assertThat(declineAsLeader(cluster, absent, "first")).isEqualTo(LOST);
+            cluster.node(absent).snapshot().get();
             cluster.node(absent).backUp(backup);
         }
 
