@@ -75,7 +75,9 @@ final class LogAdmission implements Calls.Leader {
                 command == null || standby.build() == 0 ? null : standby.review(parsed.getProposer(), command.reset());
         String usedUp = chosen && tooFewHaveRoom != null ? room.refusalOfReserve() : null;
         if (parked != null) {
-            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, parked));
+            // If no member has a usable state, the referee knows what the operator has to do.
+            boolean stranded = waiting != null && standby.canBeTrusted();
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN, stranded ? parked + "; " + waiting : parked));
         } else if (usedUp != null) {
             ended.accept(Outcome.of(Outcome.Kind.DISK_FULL, usedUp));
         } else if (tooFewHaveRoom != null && !chosen) {
