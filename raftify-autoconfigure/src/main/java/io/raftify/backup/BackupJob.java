@@ -129,7 +129,7 @@ final class BackupJob {
             } catch (IOException failed) {
                 log.debug("Leftovers are not removed; this is retried and reported after the backup", failed);
             }
-            unpruned = write(backups, listed);
+            unpruned = write(backups, listed, clusterId);
             listed = refresh(backups);
         }
         String written = unpruned;
@@ -172,12 +172,17 @@ final class BackupJob {
         return node.status().leading() && clusterId.equals(node.clusterId());
     }
 
-    private String write(ClusterBackups backups, List<StoredBackup> listed) throws IOException {
+    private String write(ClusterBackups backups, List<StoredBackup> listed, String clusterId) throws IOException {
         Instant time = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        long term = node.status().term();
         long committed = await(node.readIndex(QUORUM_TIMEOUT));
         // The snapshot's index may omit entries without a command, and so be lower than that of an earlier leader's
         // backup.
         long index = Math.max(committed, await(node.snapshot()));
+        // A snapshot that reaches into the next term could get the name of that leader's backup, and replace it.
+        if (!stillLeads(clusterId) || node.status().term() != term) {
+            throw new IOException("this member has lost the leadership during the snapshot");
+        }
         // A clock that was set back may repeat a name.
         List<String> taken = listed.stream().map(StoredBackup::name).toList();
         while (taken.contains(StoredBackup.name(backups.directory(), time, index))) {
