@@ -1,5 +1,7 @@
 package io.raftify.replication.agreement.simulation;
 
+import io.raftify.replication.agreement.Digest;
+import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Wait;
@@ -272,15 +274,19 @@ final class Healing {
                 remembersOther |= withRecord && member.remembersOtherThan(state);
             }
             boolean seals = logged.sealedMark() != raft.get(index - 1).sealedMark();
-            if (!logged.allows(state)
-                    || (seals
-                            && !state.at(logged.sealedMark())
-                                    .digest()
-                                    .equals(logged.sealed().digest()))) {
+            if (!logged.allows(state) || (seals && !passesSeal(state, logged))) {
                 return false;
             }
         }
         return !remembersOther && state.foreign() < raft.committed().sealedMark();
+    }
+
+    /** Until its switch, a leader that has dropped a field seals the digest from before that loss. A replay by its build contradicts that seal. */
+    private static boolean passesSeal(State state, Logged logged) {
+        Digest digest = state.at(logged.sealedMark()).digest();
+        return digest.equals(logged.sealed().digest())
+                && logged.entry().content() instanceof Entry.Seal seal
+                && digest.matches(seal.digest());
     }
 
     private static @Nullable Object digestOf(@Nullable State state) {
