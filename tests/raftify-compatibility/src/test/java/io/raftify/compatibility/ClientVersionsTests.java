@@ -21,7 +21,7 @@ class ClientVersionsTests {
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<MemberProcess> clients = new ArrayList<>();
     private final Clients calls = new Clients(members, clients);
-    private final List<Path> current = RollingUpgradeTests.current();
+    private final List<Path> current = Jvm.classPath();
     private final List<Path> released;
 
     ClientVersionsTests() throws Exception {

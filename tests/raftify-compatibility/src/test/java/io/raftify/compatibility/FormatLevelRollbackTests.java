@@ -19,9 +19,7 @@ class FormatLevelRollbackTests {
     @Test
     void releaseWithoutLevelsRejectsTheLogAndTheSnapshot(@TempDir Path work) throws Exception {
         List<Path> released = ReleaseBuild.of(Release.all().get(0)).applicationClassPath();
-        List<Path> current = Jvm.classPath().stream()
-                .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-                .toList();
+        List<Path> current = Jvm.classPath();
         MemberProcess member = new MemberProcess("n1", work);
         try {
             restart(member, released);

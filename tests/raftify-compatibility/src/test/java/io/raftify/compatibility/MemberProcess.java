@@ -61,7 +61,14 @@ final class MemberProcess {
     private void launch(List<Path> classPath, List<String> arguments) {
         arguments.add("--spring.main.web-application-type=servlet");
         arguments.add("--server.port=" + http.port());
-        SharedClasses.start(process, Jvm.command(classPath, LedgerApplication.class, arguments));
+        SharedClasses.start(process, Jvm.command(withoutMockito(classPath), LedgerApplication.class, arguments));
+    }
+
+    /** Mockito's agent slows down every start, and can crash a JVM of Java 17 that maps an archive of classes. */
+    private static List<Path> withoutMockito(List<Path> classPath) {
+        return classPath.stream()
+                .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
+                .toList();
     }
 
     void lead() {

@@ -104,7 +104,7 @@ class ReleasedEntriesTests {
         JsonNode onPreview5 = upgraded.call("POST", "/hotel/before");
 
         upgraded.stop(true);
-        start(upgraded, RollingUpgradeTests.current());
+        start(upgraded, Jvm.classPath());
         upgraded.awaitReady();
         upgraded.lead();
 
@@ -139,7 +139,7 @@ class ReleasedEntriesTests {
         startCluster(
                 "three-releases",
                 List.of(
-                        RollingUpgradeTests.current(),
+                        Jvm.classPath(),
                         ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath(),
                         ReleaseBuild.of(Release.PREVIEW_6).recorderClassPath()));
         MemberProcess leader = members.get(0);
@@ -148,7 +148,7 @@ class ReleasedEntriesTests {
         assertThat(leader.http().send("POST", "/hotel/refused").body()).contains("previews 5 and 6");
 
         members.get(2).stop(true);
-        start(members.get(2), RollingUpgradeTests.current());
+        start(members.get(2), Jvm.classPath());
         JsonNode answered = leader.call("POST", "/hotel/taken");
         for (MemberProcess member : members) {
             assertThat(member.call("GET", "/hotel")).isEqualTo(answered);
@@ -157,7 +157,7 @@ class ReleasedEntriesTests {
 
     /** Returns the answer to a command that runs while the last member is down, so that its replay record lacks the command. */
     private JsonNode rollBackLastMemberDuring(String name, String command) throws Exception {
-        startCluster(name, Collections.nCopies(3, RollingUpgradeTests.current()));
+        startCluster(name, Collections.nCopies(3, Jvm.classPath()));
         members.get(0).call("POST", "/guests/first");
         members.get(2).stop(true);
         JsonNode answered = members.get(0).call("POST", command);

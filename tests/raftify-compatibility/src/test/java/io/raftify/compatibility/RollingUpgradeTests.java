@@ -72,7 +72,7 @@ class RollingUpgradeTests {
         clients.add(new MemberProcess("released-client", workDirectory(release)));
         clients.add(new MemberProcess("current-client", workDirectory(release)));
         Clients calls = new Clients(members, clients);
-        calls.start(released, current());
+        calls.start(released, Jvm.classPath());
         calls.assertWork();
 
         rollWithFeatures(release, released, calls::assertWork, Clients.MEMBER_OPTIONS);
@@ -99,7 +99,7 @@ class RollingUpgradeTests {
             for (String id : LocalCluster.MEMBERS) {
                 loseEndOfReplayRecord(workDirectory(release).resolve(id));
             }
-            members.forEach(member -> member.start(current(), members, Features.OPTION));
+            members.forEach(member -> member.start(Jvm.classPath(), members, Features.OPTION));
             members.forEach(MemberProcess::awaitReady);
             load.awaitProgress();
             load.awaitAnswersFromAll();
@@ -134,7 +134,7 @@ class RollingUpgradeTests {
 
         for (MemberProcess member : members.subList(0, 2)) {
             member.stop(true);
-            member.start(current(), members, Features.OPTION);
+            member.start(Jvm.classPath(), members, Features.OPTION);
             member.awaitReady();
             members.get(2).lead();
             member.call("POST", "/features/during");
@@ -218,13 +218,6 @@ class RollingUpgradeTests {
         return Path.of("target", "rolling-upgrade", release.revision()).toAbsolutePath();
     }
 
-    /** Without Mockito, whose agent would slow down every start. */
-    static List<Path> current() {
-        return Jvm.classPath().stream()
-                .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-                .toList();
-    }
-
     private Load load(String route) {
         return new Load(
                 Stream.concat(members.stream(), clients.stream())
@@ -237,7 +230,7 @@ class RollingUpgradeTests {
     private Set<String> rollForwardAndBack(List<Path> released, Load load, Runnable afterEachStep, String... options)
             throws Exception {
         load.awaitProgress();
-        roll(current(), load, afterEachStep, options);
+        roll(Jvm.classPath(), load, afterEachStep, options);
         roll(released, load, afterEachStep, options);
         return assertEachAcknowledgedOnce(load.finish());
     }

@@ -37,9 +37,7 @@ class TasksUpgradeTests {
     private static final Duration VIEW_INTERVAL = Duration.ofMillis(500);
 
     private final List<MemberProcess> members = new ArrayList<>();
-    private final List<Path> current = Jvm.classPath().stream()
-            .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-            .toList();
+    private final List<Path> current = Jvm.classPath();
 
     /** Each row as it was first seen. */
     private final Map<String, OrderDesk.Row> timers = new HashMap<>();

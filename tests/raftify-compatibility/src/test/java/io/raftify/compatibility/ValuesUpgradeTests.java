@@ -22,9 +22,7 @@ import org.springframework.util.FileSystemUtils;
 class ValuesUpgradeTests {
 
     private final List<MemberProcess> members = new ArrayList<>();
-    private final List<Path> current = Jvm.classPath().stream()
-            .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-            .toList();
+    private final List<Path> current = Jvm.classPath();
     private int customers;
 
     @AfterEach
