@@ -100,7 +100,7 @@ class SickMemberDeploymentTests {
             // With less than half of its reserve, the member would not even store the log.
             long reserve = directory.toFile().getUsableSpace() * 5 / 4;
 
-            // The first voter in alphabetical order is offered the leadership first.
+            // The voter that has run longest is offered the leadership first.
             cluster.redeploy(followers.get(0), HARMLESS, "raftify.storage.min-free-space=" + reserve + "B");
             cluster.redeploy(followers.get(1), HARMLESS);
 

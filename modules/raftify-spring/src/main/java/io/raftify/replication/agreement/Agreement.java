@@ -222,7 +222,10 @@ public final class Agreement {
 
     private List<String> voters = List.of();
     private List<String> learners = List.of();
+
+    /** In the order in which the peers were first heard after a silence. */
     private final Map<String, Report> reports = new LinkedHashMap<>();
+
     private final Set<String> silent = new HashSet<>();
     private List<String> stalled = List.of();
     private @Nullable Report leader;
@@ -1350,6 +1353,9 @@ public final class Agreement {
         }
         Predicate<Report> able =
                 willing.and(voter -> hasOnDisk(voter, next)).and(voter -> voter.sealedMark() == lastSeal.mark());
+        // A process that has only just started runs commands slowly.
+        List<String> bySeniority = List.copyOf(reports.keySet());
+        current.sort(failedSuccessors.order().thenComparingInt(voter -> bySeniority.indexOf(voter.member())));
         Report successor = find(current, able);
         return successor != null && isSettled() && count(current, able) >= quorum() ? handOver(successor) : Wait.SWITCH;
     }

@@ -436,6 +436,24 @@ class AvailabilityScriptTests {
     }
 
     @Test
+    void switchGoesToTheVoterThatHasRunLongest() {
+        for (int canary = 1; canary < 3; canary++) {
+            Script cluster = new Script(3, 0, X, Y);
+            cluster.call(Call.PLAIN);
+
+            for (int member : List.of(canary, 3 - canary)) {
+                cluster.stop(member);
+                cluster.call(Call.PLAIN);
+                cluster.start(member, Y);
+                cluster.settle();
+            }
+
+            assertThat(cluster.deciding()).isEqualTo(Y);
+            assertThat(cluster.leader()).isEqualTo(canary);
+        }
+    }
+
+    @Test
     void stoppingMemberThatIsElectedHandsOver() {
         Script cluster = new Script(3, 0, X);
         cluster.member(1).step(new Event.Leaving(true));
