@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import io.raftify.testing.QuickStart;
 import java.nio.file.Files;
@@ -123,7 +123,7 @@ class ShutdownDuringStartTests {
     private String terminateAt(String text, String... settings) throws Exception {
         Path log = directory.resolve("log");
         ProcessBuilder java = Processes.java(QuickStart.options(), Application.class, arguments(settings));
-        try (JavaProcess process = new JavaProcess(log, PATIENCE).start(java)) {
+        try (ChildProcess process = new ChildProcess(log, PATIENCE).start(java)) {
             await().atMost(PATIENCE)
                     .until(() -> !process.isAlive() || Files.readString(log).contains(text));
             assertThat(Files.readString(log)).contains(text);

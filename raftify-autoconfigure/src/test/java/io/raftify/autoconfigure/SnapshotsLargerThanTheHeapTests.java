@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.annotation.ReplicatedCommand;
@@ -51,11 +52,11 @@ class SnapshotsLargerThanTheHeapTests {
     Path directory;
 
     private final Map<String, Integer> ports = new LinkedHashMap<>();
-    private final List<Member> members = new ArrayList<>();
+    private final List<ChildProcess> members = new ArrayList<>();
 
     @AfterEach
     void end() {
-        members.forEach(Member::kill);
+        members.forEach(ChildProcess::close);
     }
 
     @Test
@@ -64,18 +65,18 @@ class SnapshotsLargerThanTheHeapTests {
         for (int i = 0; i < 3; i++) {
             ports.put("n" + (i + 1), free.get(i));
         }
-        Member first = start("n1");
-        Member second = start("n2");
-        Member early = start("n3");
-        for (Member member : List.of(first, second, early)) {
+        ChildProcess first = start("n1");
+        ChildProcess second = start("n2");
+        ChildProcess early = start("n3");
+        for (ChildProcess member : List.of(first, second, early)) {
             member.awaitLine("started");
         }
-        early.kill();
+        early.close();
         first.tell("grow " + MEGABYTES);
         first.awaitLine("grown");
         // The log keeps what is newer than the last snapshot but one.
         for (int turn = 0; turn < 2; turn++) {
-            for (Member member : List.of(first, second)) {
+            for (ChildProcess member : List.of(first, second)) {
                 member.tell("snapshot");
                 member.awaitLine("snapshot written");
             }
@@ -83,10 +84,10 @@ class SnapshotsLargerThanTheHeapTests {
             first.awaitLine("grown");
         }
 
-        Member third = start("n3");
+        ChildProcess third = start("n3");
         third.awaitLine("reading");
-        third.kill();
-        Member again = start("n3");
+        third.close();
+        ChildProcess again = start("n3");
         again.awaitLine("started");
         again.tell("size");
 
@@ -99,7 +100,7 @@ class SnapshotsLargerThanTheHeapTests {
         assertThat(first.awaitLine("size")).isEqualTo("size " + MEGABYTES);
     }
 
-    private Member start(String id) throws IOException {
+    private ChildProcess start(String id) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--raftify.node-id=" + id,
                 "--raftify.data-dir=" + directory.resolve(id),
@@ -108,65 +109,9 @@ class SnapshotsLargerThanTheHeapTests {
                 "--raftify.proposal.timeout=60s",
                 "--raftify.read.timeout=60s"));
         ports.forEach((peer, port) -> arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
-        Member member = new Member(
-                id,
-                Processes.java(List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments)
-                        .start());
+        ChildProcess member = new ChildProcess(directory.resolve(members.size() + "-" + id + ".log"), PATIENCE).start(Processes.java(List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments));
         members.add(member);
         return member;
-    }
-
-    /** A process that is told what to do, line by line, and says what it has done. */
-    private static final class Member {
-
-        private final String id;
-        private final Process process;
-        private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
-        private final List<String> output = new ArrayList<>();
-
-        Member(String id, Process process) {
-            this.id = id;
-            this.process = process;
-            Thread reader = new Thread(this::read, "reads-" + id);
-            reader.setDaemon(true);
-            reader.start();
-        }
-
-        private void read() {
-            try (BufferedReader in =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
-                    said.add(line);
-                }
-            } catch (IOException killed) {
-                said.add(killed.toString());
-            }
-            said.add("(end)");
-        }
-
-        void tell(String line) throws IOException {
-            process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-            process.getOutputStream().flush();
-        }
-
-        String awaitLine(String beginning) throws InterruptedException {
-            long end = System.nanoTime() + PATIENCE.toNanos();
-            while (true) {
-                String line = said.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-                if (line == null || line.equals("(end)")) {
-                    throw new AssertionError(
-                            id + " did not say '" + beginning + "', but:\n" + String.join("\n", output));
-                }
-                output.add(line);
-                if (line.startsWith(beginning)) {
-                    return line;
-                }
-            }
-        }
-
-        void kill() {
-            process.destroyForcibly().onExit().join();
-        }
     }
 
     /** What runs in the processes. */

@@ -1,9 +1,10 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.RaftNode;
-import io.raftify.storage.ForkedJvm;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -30,7 +31,7 @@ class TablesInHeapTests {
     }
 
     private static String warnings(String option, Path root) throws Exception {
-        try (ForkedJvm jvm = ForkedJvm.run(OneMember.class, List.of(option), root)) {
+        try (ChildProcess jvm = Processes.fork(OneMember.class, List.of(option), root)) {
             return jvm.lineStartingWith("warnings");
         }
     }

@@ -3,7 +3,7 @@ package io.raftify.tutorial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.cards.CardsApplication;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import io.raftify.testing.QuickStart;
 import java.io.File;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** An instance in its own JVM, as on the page. */
-record ProcessInstance(JavaProcess process) implements Instance {
+record ProcessInstance(ChildProcess process) implements Instance {
 
     private static final List<String> OPTIONS = QuickStart.options("-Xmx256m");
 
@@ -19,7 +19,7 @@ record ProcessInstance(JavaProcess process) implements Instance {
         String classPath = classes + File.pathSeparator + Project.libraries();
         ProcessBuilder java = Processes.java(OPTIONS, classPath, CardsApplication.class, arguments)
                 .directory(directory.toFile());
-        return new ProcessInstance(new JavaProcess(log, PATIENCE).start(java));
+        return new ProcessInstance(new ChildProcess(log, PATIENCE).start(java));
     }
 
     @Override

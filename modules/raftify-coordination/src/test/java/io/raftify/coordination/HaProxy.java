@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,7 +23,7 @@ final class HaProxy implements AutoCloseable {
 
     private final Path configuration;
     private final int port;
-    private final List<Process> processes = new ArrayList<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
 
     /** In the mode {@code tcp} it balances connections, and in {@code http} streams. */
     HaProxy(Path directory, String mode, List<String> members) throws IOException {
@@ -53,11 +54,9 @@ final class HaProxy implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    private void start() throws IOException {
-        processes.add(new ProcessBuilder(PROGRAM.toString(), "-db", "-f", configuration.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(configuration.resolveSibling("haproxy.log").toFile())
-                .start());
+    private void start() {
+        ProcessBuilder command = new ProcessBuilder(PROGRAM.toString(), "-db", "-f", configuration.toString());
+processes.add(new ChildProcess(configuration.resolveSibling("haproxy.log"), TestApplication.MINUTE).start(command));
         await().atMost(TestApplication.MINUTE).until(this::accepts);
     }
 
@@ -69,32 +68,25 @@ final class HaProxy implements AutoCloseable {
         }
     }
 
-    void resetConnections() throws IOException {
+    void resetConnections() {
         close();
         start();
     }
 
     /** Leaves the connections open and silent, as a gateway does that has forgotten them. New ones work. */
-    void forgetConnections() throws IOException, InterruptedException {
-        signal("-TTOU");
+    void forgetConnections() {
+        ChildProcess current = processes.get(processes.size() - 1);
+current.signal("TTOU");
         await().atMost(TestApplication.MINUTE).until(() -> !accepts());
-        signal("-STOP");
+        current.pause();
         start();
     }
 
-    private void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder(
-                                "kill",
-                                name,
-                                "" + processes.get(processes.size() - 1).pid())
-                        .start()
-                        .waitFor())
-                .isZero();
-    }
+    
 
     @Override
     public void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        processes.forEach(ChildProcess::close);
         processes.clear();
     }
 }

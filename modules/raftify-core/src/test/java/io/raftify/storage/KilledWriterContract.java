@@ -1,5 +1,7 @@
 package io.raftify.storage;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -117,7 +119,7 @@ public abstract class KilledWriterContract {
     private long[] writeUntilKilled(Random random) throws Exception {
         int lines = 5 + random.nextInt(60);
         String latest = null;
-        try (ForkedJvm writer = ForkedJvm.run(Writer.class, List.of(), directory, random.nextLong(), storageType)) {
+        try (ChildProcess writer = Processes.fork(Writer.class, List.of(), directory, random.nextLong(), storageType)) {
             for (int i = 0; i < lines; i++) {
                 latest = writer.lineStartingWith("acknowledged");
                 assertThat(latest).as("the writer goes on until it is killed").isNotNull();

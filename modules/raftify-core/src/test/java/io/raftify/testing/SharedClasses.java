@@ -38,7 +38,7 @@ public final class SharedClasses {
     private SharedClasses() {}
 
     /** Starts the {@code java} command of this JDK, with the class path in the variable {@code CLASSPATH}. The libraries move to its front. */
-    public static void start(JavaProcess process, ProcessBuilder java) {
+    public static void start(ChildProcess process, ProcessBuilder java) {
         String classPath = Objects.requireNonNull(java.environment().get("CLASSPATH"));
         List<String> entries = new ArrayList<>(List.of(classPath.split(File.pathSeparator, -1)));
         List<String> libraries =
@@ -117,7 +117,7 @@ public final class SharedClasses {
         ProcessBuilder java = new ProcessBuilder(
                 JAVA, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + unfinished);
         java.environment().put("CLASSPATH", String.join(File.pathSeparator, libraries));
-        try (JavaProcess dump = new JavaProcess(Path.of(classes + ".log"), DUMP_TIMEOUT).start(java)) {
+        try (ChildProcess dump = new ChildProcess(Path.of(classes + ".log"), DUMP_TIMEOUT).start(java)) {
             if (!dump.exitsWithin(DUMP_TIMEOUT) || dump.exitCode() != 0) {
                 throw new IOException("The JVM failed, or took more than " + DUMP_TIMEOUT + ". See " + dump.log());
             }

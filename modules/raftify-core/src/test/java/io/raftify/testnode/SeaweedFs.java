@@ -1,5 +1,6 @@
 package io.raftify.testnode;
 
+import io.raftify.testing.ChildProcess;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -35,7 +36,7 @@ public final class SeaweedFs implements AutoCloseable {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Process process;
+    private final ChildProcess process;
     private final int s3Port;
 
     /** Starts the server, with its data and its log in the directory. */
@@ -68,12 +69,8 @@ public final class SeaweedFs implements AutoCloseable {
             command.add("-" + server + ".port.grpc=" + next.next());
         }
         this.s3Port = ports.get(0);
-        this.process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("weed.log").toFile())
-                .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        this.process = new ChildProcess(directory.resolve("weed.log"), TIMEOUT).start(new ProcessBuilder(command).directory(directory.toFile()));
+        Runtime.getRuntime().addShutdownHook(new Thread(process::kill));
         try {
             // The filer needs no signature, and a stored file shows that the volume server is ready too.
             String probe = "http://127.0.0.1:" + ports.get(2) + "/buckets/" + BUCKET + "/probe";
@@ -126,7 +123,6 @@ public final class SeaweedFs implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
-        await().atMost(TIMEOUT).until(() -> !process.isAlive());
+        process.close();
     }
 }

@@ -38,9 +38,7 @@ class IndexRollbackTests {
         Version released =
                 new Version(ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath(), Tickets.Office.class, level);
         Version indexed = new Version(
-                Jvm.classPath().stream()
-                        .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))
-                        .toList(),
+                Jvm.classPath(),
                 Tickets.IndexedOffice.class,
                 level);
         Path work = Path.of("target", "index-rollback", "level-" + level).toAbsolutePath();

@@ -1,6 +1,6 @@
 package io.raftify.compatibility;
 
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import java.io.File;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ final class Jvm {
 
     /** Returns whether the process exited with 0 within 20 minutes. */
     static boolean succeeds(ProcessBuilder builder, Path log) throws InterruptedException {
-        try (JavaProcess process = new JavaProcess(log, Duration.ofMinutes(1)).start(builder)) {
+        try (ChildProcess process = new ChildProcess(log, Duration.ofMinutes(1)).start(builder)) {
             return process.exitsWithin(Duration.ofMinutes(20)) && process.exitCode() == 0;
         }
     }

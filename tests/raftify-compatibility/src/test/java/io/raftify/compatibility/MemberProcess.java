@@ -3,7 +3,7 @@ package io.raftify.compatibility;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.SharedClasses;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class MemberProcess {
     private final int raftPort = FreePorts.one();
     private final int servicePort = FreePorts.one();
     private final Http http = new Http(FreePorts.one(), () -> this.stopping);
-    private final JavaProcess process;
+    private final ChildProcess process;
 
     /** True from a graceful stop until the member is ready again, because a caller may read its answer late. */
     private volatile boolean stopping;
@@ -29,7 +29,7 @@ final class MemberProcess {
     MemberProcess(String id, Path work) {
         this.id = id;
         this.work = work;
-        this.process = new JavaProcess(work.resolve(id + ".log"), LocalCluster.TIMEOUT);
+        this.process = new ChildProcess(work.resolve(id + ".log"), LocalCluster.TIMEOUT);
     }
 
     Http http() {

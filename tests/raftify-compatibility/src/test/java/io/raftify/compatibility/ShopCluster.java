@@ -3,7 +3,7 @@ package io.raftify.compatibility;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ final class ShopCluster implements AutoCloseable {
 
     private final List<Integer> webPorts = FreePorts.find(3);
     private final List<Integer> raftPorts = FreePorts.find(3);
-    private final List<JavaProcess> processes = new ArrayList<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
 
     void start(String name, List<String> launcher, Path directory) throws IOException {
         for (int member = 0; member < 3; member++) {
@@ -33,7 +33,7 @@ final class ShopCluster implements AutoCloseable {
                 command.add("--raftify.cluster.peers.n" + peer + "=127.0.0.1:" + raftPorts.get(peer));
             }
             Path log = Workspace.newLog(name + "-n" + member);
-            processes.add(new JavaProcess(log, Duration.ofMinutes(1)).start(Workspace.process(directory, command)));
+            processes.add(new ChildProcess(log, Duration.ofMinutes(1)).start(Workspace.process(directory, command)));
         }
         for (int member = 0; member < 3; member++) {
             get(member, "/actuator/health/readiness");
@@ -65,6 +65,6 @@ final class ShopCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(JavaProcess::close);
+        processes.forEach(ChildProcess::close);
     }
 }

@@ -3,7 +3,7 @@ package io.raftify.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import io.raftify.testing.SharedClasses;
 import java.io.File;
@@ -33,7 +33,7 @@ final class Instance {
             .build();
 
     final String name;
-    final JavaProcess process;
+    final ChildProcess process;
 
     private final int port = FreePorts.one();
     private final List<String> properties;
@@ -45,7 +45,7 @@ final class Instance {
         this.name = name;
         this.build = build;
         this.properties = properties;
-        this.process = new JavaProcess(work.resolve(name + ".log"), LedgerCluster.PATIENCE);
+        this.process = new ChildProcess(work.resolve(name + ".log"), LedgerCluster.PATIENCE);
     }
 
     Build build() {

@@ -7,7 +7,7 @@ import static io.raftify.chart.Release.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import java.io.File;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class LocalPods implements AutoCloseable {
     private final Path work;
     private Release release = new Release(List.of());
 
-    private record Pod(JsonNode template, Path root, JavaProcess process) {}
+    private record Pod(JsonNode template, Path root, ChildProcess process) {}
 
     LocalPods(Path work) {
         this.work = work;
@@ -78,7 +78,7 @@ final class LocalPods implements AutoCloseable {
     }
 
     void delete(String name) {
-        try (JavaProcess process = Objects.requireNonNull(running.remove(name)).process()) {
+        try (ChildProcess process = Objects.requireNonNull(running.remove(name)).process()) {
             process.terminate();
             process.awaitExit();
         }
@@ -142,7 +142,7 @@ final class LocalPods implements AutoCloseable {
             java.environment().put(variable.path("name").asString(), localize(value, name, template, root));
         }
         Path log = Files.createDirectories(LOGS).resolve(name + ".log");
-        running.put(name, new Pod(template, root, new JavaProcess(log, TIMEOUT).start(java)));
+        running.put(name, new Pod(template, root, new ChildProcess(log, TIMEOUT).start(java)));
     }
 
     private void fill(Path directory, JsonNode mount, String pod, JsonNode template, Path root) throws Exception {

@@ -1,5 +1,7 @@
 package io.raftify.sample;
 
+import io.raftify.testing.ChildProcess;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -30,16 +32,13 @@ public final class LocalTool implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int port = FreePorts.one();
-    private final Process process;
+    private final ChildProcess process;
 
     /** Starts the command, in which {@code {port}} stands for a free port. Its output goes to the build directory. */
     public LocalTool(String name, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(findOrSkip(name)));
         Stream.of(arguments).forEach(each -> command.add(each.replace("{port}", String.valueOf(port))));
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(new File("target", name + ".log"))
-                .start();
+        process = new ChildProcess(Path.of("target", name + ".log"), TIMEOUT).start(new ProcessBuilder(command));
     }
 
     public static String findOrSkip(String name) {
@@ -77,8 +76,7 @@ public final class LocalTool implements AutoCloseable {
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        await().atMost(TIMEOUT).until(() -> !process.isAlive());
+        process.killDescendants();
+process.close();
     }
 }

@@ -1,5 +1,7 @@
 package io.raftify.storage.file;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -10,7 +12,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.storage.DataDirectory;
-import io.raftify.storage.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ class DataDirectoryTest {
     @Test
     void another_process_is_refused_and_told_who_has_it() throws Exception {
         try (FileMemberStore store = open(temporary, "orders", "n1");
-                ForkedJvm other = ForkedJvm.run(Holder.class, List.of(), temporary, "orders", "n1")) {
+                ChildProcess other = Processes.fork(Holder.class, List.of(), temporary, "orders", "n1")) {
             assertThat(store.failure()).isNull();
             assertThat(other.lineStartingWith("refused"))
                     .contains("DIRECTORY_IN_USE")
@@ -105,7 +106,7 @@ class DataDirectoryTest {
     @Tag("slow")
     @Test
     void this_process_is_refused_while_another_has_it_and_not_once_that_was_killed() throws Exception {
-        try (ForkedJvm other = ForkedJvm.run(Holder.class, List.of(), temporary, "orders", "n1")) {
+        try (ChildProcess other = Processes.fork(Holder.class, List.of(), temporary, "orders", "n1")) {
             assertThat(other.lineStartingWith("opened")).isNotNull();
 
             NodeStartException failure = failureToOpen(temporary, "orders", "n1");
@@ -113,7 +114,7 @@ class DataDirectoryTest {
             assertThat(failure).hasMessageContaining("pid " + other.pid() + ",");
 
             other.kill();
-            other.awaitEnd();
+            other.awaitExit();
         }
         assertThat(temporary.resolve("member.lock")).exists();
         open(temporary, "orders", "n1").close();

@@ -1,5 +1,7 @@
 package io.raftify.storage.file;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftify.fuzz.Fuzz;
 import io.raftify.storage.DamagedException;
-import io.raftify.storage.ForkedJvm;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.SmallDisk;
 import java.io.IOException;
@@ -229,8 +230,8 @@ class LogRecoveryTests {
         try (FileMemberStore store = open(ONE_FILE)) {
             assertThat(directory.resolve("member.lock")).content().contains("n1");
             store.checkInPlace();
-            try (ForkedJvm other =
-                    ForkedJvm.run(DataDirectoryTest.Holder.class, List.of(), directory, "orders", "n1")) {
+            try (ChildProcess other =
+                    Processes.fork(DataDirectoryTest.Holder.class, List.of(), directory, "orders", "n1")) {
                 assertThat(other.lineStartingWith("refused")).contains("DIRECTORY_IN_USE");
             }
         }

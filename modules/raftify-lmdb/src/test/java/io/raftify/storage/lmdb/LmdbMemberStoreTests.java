@@ -1,5 +1,7 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entries;
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +13,6 @@ import io.raftify.node.NodeStartException;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DurableStoreContract;
-import io.raftify.storage.ForkedJvm;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.SmallDisk;
 import io.raftify.storage.StoreReader;
@@ -205,7 +206,7 @@ class LmdbMemberStoreTests extends DurableStoreContract {
         store.close();
         String missing = temporary.resolve("missing").toString();
 
-        try (ForkedJvm jvm = ForkedJvm.run(
+        try (ChildProcess jvm = Processes.fork(
                 ReadThenOpen.class, List.of("-Dlmdbjava.extract.dir=" + missing), temporary.resolve("data"))) {
             assertThat(jvm.lineStartingWith("read")).isEqualTo("read 3");
             assertThat(jvm.lineStartingWith("rejected"))

@@ -1,8 +1,9 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.storage.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class NativeLibraryFilesTests {
         List<String> options = List.of("-D" + property + "=" + extracted);
 
         for (int i = 0; i < kills; i++) {
-            try (ForkedJvm process = ForkedJvm.run(Opener.class, options, root.resolve("data"), part)) {
+            try (ChildProcess process = Processes.fork(Opener.class, options, root.resolve("data"), part)) {
                 assertThat(process.lineStartingWith("opened"))
                         .isEqualTo("opened " + (property.equals("java.io.tmpdir") ? null : extracted));
             }

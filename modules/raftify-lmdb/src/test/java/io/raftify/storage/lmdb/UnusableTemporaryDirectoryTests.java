@@ -1,8 +1,9 @@
 package io.raftify.storage.lmdb;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.storage.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,8 @@ class UnusableTemporaryDirectoryTests {
         String unusable =
                 System.getProperty("raftify.test.noexec", root.resolve("absent").toString());
         // jffi would fall back to the working directory, which is often read-only.
-        try (ForkedJvm jvm =
-                ForkedJvm.run(main, List.of("-Djava.io.tmpdir=" + unusable, "-Duser.dir=" + unusable), root)) {
+        try (ChildProcess jvm =
+                Processes.fork(main, List.of("-Djava.io.tmpdir=" + unusable, "-Duser.dir=" + unusable), root)) {
             return jvm.lineStartingWith("result");
         }
     }

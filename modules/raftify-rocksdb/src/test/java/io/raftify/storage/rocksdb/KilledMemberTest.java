@@ -1,5 +1,7 @@
 package io.raftify.storage.rocksdb;
 
+import io.raftify.testing.Processes;
+import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
@@ -10,7 +12,6 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
-import io.raftify.storage.ForkedJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -85,7 +86,7 @@ class KilledMemberTest {
     void what_it_acknowledged_before_kill_9_is_there_when_it_is_started_again() throws Exception {
         long acknowledged = 0;
         for (int round = 1; round <= 3; round++) {
-            try (ForkedJvm member = ForkedJvm.run(Member.class, List.of(), directory, FreePorts.one())) {
+            try (ChildProcess member = Processes.fork(Member.class, List.of(), directory, FreePorts.one())) {
                 assertThat(number(member.lineStartingWith("found"))).isGreaterThanOrEqualTo(acknowledged);
                 for (int i = 0; i < 200; i++) {
                     acknowledged = number(member.lineStartingWith("acknowledged"));

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.raftify.chaos.process.Wire.Answer;
 import io.raftify.chaos.process.Wire.Request;
 import io.raftify.chaos.round.Await;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.SharedClasses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ final class MemberProcess {
     private final List<String> command;
     private final Path data;
     private final Path socket;
-    private final JavaProcess process;
+    private final ChildProcess process;
     private volatile @Nullable MemberLink link;
     private final Map<String, String> environment;
     private boolean joins;
@@ -51,7 +51,7 @@ final class MemberProcess {
         this.command = List.copyOf(command);
         this.environment = Map.copyOf(environment);
         this.socket = socket;
-        this.process = new JavaProcess(log, Duration.ofMinutes(2));
+        this.process = new ChildProcess(log, Duration.ofMinutes(2));
     }
 
     /** The JVM of this rig, and a member's settings. */

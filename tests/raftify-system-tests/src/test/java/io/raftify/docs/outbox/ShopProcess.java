@@ -3,7 +3,7 @@ package io.raftify.docs.outbox;
 import io.raftify.docs.outbox.ShopApplication.State;
 import io.raftify.docs.outbox.ShopApplication.Status;
 import io.raftify.member.FreePorts;
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class ShopProcess {
     private final Path data;
     private final ProcessBuilder builder;
     private final RestClient http;
-    private final JavaProcess process;
+    private final ChildProcess process;
 
     ShopProcess(String id, Path data, Path log, List<String> settings) {
         this.id = id;
@@ -41,7 +41,7 @@ final class ShopProcess {
         arguments.addAll(settings);
         builder = Processes.quickJava(
                 List.of("-Xmx256m"), Processes.classPath(), ShopApplication.class.getName(), arguments);
-        process = new JavaProcess(log, Duration.ofMinutes(2));
+        process = new ChildProcess(log, Duration.ofMinutes(2));
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(Duration.ofSeconds(5));
         requests.setReadTimeout(Duration.ofSeconds(30));
@@ -55,7 +55,7 @@ final class ShopProcess {
         return data;
     }
 
-    JavaProcess process() {
+    ChildProcess process() {
         return process;
     }
 

@@ -1,6 +1,6 @@
 package io.raftify.sample.drill;
 
-import io.raftify.testing.JavaProcess;
+import io.raftify.testing.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ final class MemberProcess {
     private final Path data;
     private final List<String> command = new ArrayList<>();
     private final BoxOfficeClient client;
-    private final JavaProcess process;
+    private final ChildProcess process;
     private volatile boolean inService;
 
     /** @param peers its {@code raftify.cluster.peers}, itself included */
@@ -31,7 +31,7 @@ final class MemberProcess {
         this.address = peers.get(id);
         this.program = options.program();
         this.data = work.resolve(id);
-        this.process = new JavaProcess(work.resolve(id + ".log"), Duration.ofSeconds(30));
+        this.process = new ChildProcess(work.resolve(id + ".log"), Duration.ofSeconds(30));
         this.client = new BoxOfficeClient(restPort);
         List<String> parts = command;
         parts.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

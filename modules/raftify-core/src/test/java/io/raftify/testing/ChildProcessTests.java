@@ -1,5 +1,8 @@
 package io.raftify.testing;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Scanner;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
@@ -17,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Sends signals")
-class JavaProcessTests {
+class ChildProcessTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void eachSignalArrivesAndARestartAppendsToTheLog(@TempDir Path directory) throws InterruptedException {
-        try (JavaProcess process = new JavaProcess(directory.resolve("log"), TIMEOUT)) {
+        try (ChildProcess process = new ChildProcess(directory.resolve("log"), TIMEOUT)) {
             start(process, 1);
             process.pause();
             process.terminate();
@@ -40,12 +43,42 @@ class JavaProcessTests {
         }
     }
 
-    private static void start(JavaProcess process, int run) {
+    @Test
+void linesAreReadWholeAndInOrderAlsoAfterAKill() throws IOException {
+    try (ChildProcess process = Processes.fork(Echo.class, List.of())) {
+        process.tell("other;echo 1;ec");
+        assertThat(process.awaitLine("echo")).isEqualTo("echo 1");
+
+        process.tell("ho 2;echo 3;echo cut off");
+        assertThat(process.awaitLine("echo")).isEqualTo("echo 2");
+        process.close();
+
+        assertThat(process.lineStartingWith("echo")).isEqualTo("echo 3");
+        assertThat(process.lineStartingWith("echo")).isNull();
+        assertThatIllegalStateException().isThrownBy(() -> process.awaitLine("echo")).withMessageContaining("ended without");
+    }
+}
+
+private static void start(ChildProcess process, int run) {
         process.start(Processes.java(List.of(), Idle.class, List.of()));
         await().atMost(TIMEOUT).until(() -> Collections.frequency(Files.readAllLines(process.log()), "started") == run);
     }
 
-    static final class Idle {
+    /** Prints each line of its input at once, with line breaks only in place of the semicolons. */
+static final class Echo {
+
+    private Echo() {}
+
+    public static void main(String[] arguments) {
+        Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
+        while (input.hasNextLine()) {
+            System.out.print(input.nextLine().replace(';', '\n'));
+            System.out.flush();
+        }
+    }
+}
+
+static final class Idle {
 
         private Idle() {}
 

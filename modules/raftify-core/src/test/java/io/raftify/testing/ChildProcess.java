@@ -1,5 +1,7 @@
 package io.raftify.testing;
 
+import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -11,27 +13,33 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JVM that a test starts, signals and restarts. The output of every run is appended to one log. Any thread may ask for its state, but
+ * A process that a test starts, signals and restarts. The output of every run is appended to one log. Any thread may ask for its state, but
  * only one at a time may change it.
  *
  * <p>This class needs only the JDK, because the drills run without test libraries.
  */
 @NullMarked
-public final class JavaProcess implements AutoCloseable {
+public final class ChildProcess implements AutoCloseable {
 
     private static final Duration SIGNAL_TIMEOUT = Duration.ofMinutes(2);
+private static final Duration LINE_TIMEOUT = Duration.ofMinutes(3);
+
+/** The interval is short, so that a test can kill the process right after a line. */
+private static final Duration LINE_POLL_INTERVAL = Duration.ofMillis(1);
 
     private final Path log;
+private final LogLines lines;
     private final Duration exitTimeout;
     private volatile @Nullable Process process;
     private volatile boolean paused;
 
-    public JavaProcess(Path log, Duration exitTimeout) {
+    public ChildProcess(Path log, Duration exitTimeout) {
         this.log = log;
+this.lines = new LogLines(log);
         this.exitTimeout = exitTimeout;
     }
 
-    public JavaProcess start(ProcessBuilder command) {
+    public ChildProcess start(ProcessBuilder command) {
         try {
             process = command.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -47,7 +55,46 @@ public final class JavaProcess implements AutoCloseable {
         return log;
     }
 
-    public boolean isAlive() {
+    /** Waits for the next line with the prefix. If the process ends without one, prints the skipped lines and returns null. */
+public @Nullable String lineStartingWith(String prefix) {
+    StringBuilder skipped = new StringBuilder();
+    long deadline = System.nanoTime() + LINE_TIMEOUT.toNanos();
+    while (deadline - System.nanoTime() > 0) {
+        // This comes first, because the process can write its last line and end between the two steps.
+        boolean ended = !isAlive();
+        String line = lines.poll();
+        if (line != null) {
+            if (line.startsWith(prefix)) {
+                return line;
+            }
+            skipped.append(line).append('\n');
+        } else if (ended) {
+            System.out.print(skipped);
+            return null;
+        } else {
+            awaitExit(started(), LINE_POLL_INTERVAL);
+        }
+    }
+    throw new IllegalStateException("A process wrote no line '" + prefix + "' within " + LINE_TIMEOUT + ". It wrote:\n" + skipped);
+}
+
+/** Waits for the next line with the prefix, and fails if the process ends without one. */
+public String awaitLine(String prefix) {
+    String line = lineStartingWith(prefix);
+    if (line == null) {
+        throw new IllegalStateException("A process ended without a line '" + prefix + "'. See " + log);
+    }
+    return line;
+}
+
+/** Writes a line to the standard input of the process. */
+public void tell(String line) throws IOException {
+    OutputStream input = started().getOutputStream();
+    input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    input.flush();
+}
+
+public boolean isAlive() {
         Process current = process;
         return current != null && current.isAlive();
     }
@@ -56,7 +103,7 @@ public final class JavaProcess implements AutoCloseable {
         return paused;
     }
 
-    /** The JVM's process id, also if the command starts it through a wrapper that waits for it. */
+    /** The program's process id, also if the command starts it through a wrapper that waits for it. */
     public long pid() {
         Process current = started();
         return current.descendants().findFirst().map(ProcessHandle::pid).orElse(current.pid());
@@ -99,7 +146,12 @@ public final class JavaProcess implements AutoCloseable {
         }
     }
 
-    /** Returns true at once if the process was never started. */
+    /** Sends SIGKILL to the processes that this one has started, such as the browser of a driver. */
+public void killDescendants() {
+    started().descendants().forEach(ProcessHandle::destroyForcibly);
+}
+
+/** Returns true at once if the process was never started. */
     public boolean exitsWithin(Duration timeout) throws InterruptedException {
         Process current = process;
         return current == null || current.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -123,7 +175,8 @@ public final class JavaProcess implements AutoCloseable {
         return Objects.requireNonNull(process, "The process was never started.");
     }
 
-    private void signal(String name) {
+    /** Sends a signal, such as {@code TTOU}. */
+public void signal(String name) {
         String command = "kill -" + name + " " + pid();
         try {
             Process shell = new ProcessBuilder("sh", "-c", command).start();
