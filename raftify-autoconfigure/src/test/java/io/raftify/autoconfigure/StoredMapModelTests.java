@@ -39,7 +39,7 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares a stored map, its index and snapshots of both with a {@code TreeMap}, on three members that crash, lose their disks and
- * compact. {@code -Dmodel.rounds} makes the series longer.
+ * compact. {@code -Draftify.rounds} makes the series longer.
  */
 @NullMarked
 class StoredMapModelTests {
@@ -155,7 +155,7 @@ class StoredMapModelTests {
         try (Members members = new Members(
                 3, directory, App.class, "raftify.snapshot.bytes=256KB", "raftify.format.max-level=" + level)) {
             members.start();
-            for (int round = 0; round < Integer.getInteger("model.rounds", 12); round++) {
+            for (int round = 0; round < Integer.getInteger("raftify.rounds", 12); round++) {
                 String victim = anyOf(members, random);
                 startReport(members, anyOf(members, random));
                 change(members, random);

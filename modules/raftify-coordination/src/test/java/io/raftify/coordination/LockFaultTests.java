@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects faults into a lock's holder while callers on all members contend. Set {@code locks.rounds} for more. */
+/** Injects faults into a lock's holder while callers on all members contend. Set {@code raftify.rounds} for more. */
 @Tag("slow")
 @RaftClusterTest(
         classes = TestApplication.class,
@@ -109,7 +109,7 @@ class LockFaultTests {
                 callers.add(threads.submit(() -> contend(node.id())));
             }
             List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-            for (int round = 0; round < Integer.getInteger("locks.rounds", faults.size()); round++) {
+            for (int round = 0; round < Integer.getInteger("raftify.rounds", faults.size()); round++) {
                 if (round % faults.size() == 0) {
                     Collections.shuffle(faults, random);
                 }

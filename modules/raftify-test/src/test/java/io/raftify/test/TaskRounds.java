@@ -73,12 +73,12 @@ final class TaskRounds implements AutoCloseable {
         var unused = background.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
     }
 
-    /** Injects every fault but the upgrade once, in a random order, and then random ones up to {@code tasks.rounds}. */
+    /** Injects every fault but the upgrade once, in a random order, and then random ones up to {@code raftify.rounds}. */
     void runEveryFault() throws IOException {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         faults.remove(Fault.UPGRADE);
         Collections.shuffle(faults, random);
-        for (int round = 0; round < Integer.getInteger("tasks.rounds", faults.size()); round++) {
+        for (int round = 0; round < Integer.getInteger("raftify.rounds", faults.size()); round++) {
             run(faults.get(round < faults.size() ? round : random.nextInt(faults.size())));
         }
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
-/** Timers, effects and events on three members. Set {@code timers.rounds} for a longer random series. */
+/** Timers, effects and events on three members. Set {@code raftify.rounds} for a longer random series. */
 @NullMarked
 @RaftClusterTest(
         timeout = "120s",
@@ -161,7 +161,7 @@ class TimerFaultTests {
         System.out.println("raftify.test.seed=" + seed);
         Random random = new Random(seed);
         Fault[] faults = Fault.values();
-        for (int round = 0; round < Integer.getInteger("timers.rounds", 2 * faults.length); round++) {
+        for (int round = 0; round < Integer.getInteger("raftify.rounds", 2 * faults.length); round++) {
             Fault fault = faults[round < faults.length ? round : random.nextInt(faults.length)];
             System.out.println("TimerFaultTests: round " + round + ", " + fault);
             round(cluster, "round " + round, fault, random);
