@@ -5,24 +5,29 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A release with a baseline in {@code releases/}, named by its git revision, and the highest format level that it supports. */
-record Release(String revision, int formatLevel) {
+/**
+ * A release with a baseline in {@code releases/}.
+ *
+ * @param revision its commit, which also names the baseline's directory
+ * @param formatLevel the highest that it supports
+ */
+record Release(String name, String revision, int formatLevel) {
 
-    static final Release PREVIEW_2 = new Release("8d85181", 1);
-    static final Release PREVIEW_3 = new Release("6886a1ca", 2);
-    static final Release PREVIEW_4 = new Release("85fef847", 3);
-    static final Release PREVIEW_5 = new Release("303b952f", 4);
-    static final Release PREVIEW_6 = new Release("98686418", 4);
+    static final Release PREVIEW_2 = new Release("preview-2", "8d85181", 1);
+    static final Release PREVIEW_3 = new Release("preview-3", "6886a1ca", 2);
+    static final Release PREVIEW_4 = new Release("preview-4", "85fef847", 3);
+    static final Release PREVIEW_5 = new Release("preview-5", "303b952f", 4);
+    static final Release PREVIEW_6 = new Release("preview-6", "98686418", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
         return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6);
     }
 
-    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names a revision. */
+    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one. */
     static Stream<Release> tested() {
         String only = System.getProperty("raftify.release.only");
-        return all().stream().filter(release -> only == null || release.revision.equals(only));
+        return all().stream().filter(release -> only == null || release.name.equals(only));
     }
 
     static Release latest() {

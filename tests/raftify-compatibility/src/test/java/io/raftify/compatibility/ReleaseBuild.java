@@ -89,7 +89,7 @@ final class ReleaseBuild {
         if (!Jvm.succeeds(
                 new ProcessBuilder("git", "-C", "../..", "archive", "-o", sources.toString(), release.revision()),
                 log)) {
-            throw new IllegalStateException("Cannot read release " + release.revision() + " from git history (see "
+            throw new IllegalStateException("Cannot read release " + release.name() + " from git history (see "
                     + log + "). Run 'git fetch --unshallow'.");
         }
         FileSystemUtils.deleteRecursively(checkout);
@@ -115,7 +115,7 @@ final class ReleaseBuild {
                 "dependency:build-classpath",
                 "-Dmdep.outputFile=" + CLASS_PATH_FILE));
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
-            throw new IllegalStateException("The build of release " + release.revision() + " failed. See " + log);
+            throw new IllegalStateException("The build of release " + release.name() + " failed. See " + log);
         }
     }
 

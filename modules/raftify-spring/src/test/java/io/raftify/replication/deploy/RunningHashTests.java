@@ -31,7 +31,7 @@ class RunningHashTests {
         assertThat(hashOf(result(List.of(30, 70)))).isNotEqualTo(hashOf(result(List.of(70, 30))));
     }
 
-    /** Logs, snapshots and replay records of release 98686418 hold these hashes. */
+    /** Logs, snapshots and replay records of preview 6 hold these hashes. */
     @Test
     void resultsKeepTheirReleasedHashes() {
         List<Object> mixed = List.of(30, 0.5, "text", true, new byte[] {1, -2}, new BigDecimal("1.10"));
