@@ -1,6 +1,8 @@
 name: Suites
 
 on:
+  # every suite, as before a release
+  workflow_dispatch:
   schedule:
     # every suite except "weekly"
     - cron: "17 2 * * *"
@@ -19,9 +21,10 @@ jobs:
       - uses: actions/checkout@v7
       - id: list
         env:
+          ALL: ${{ github.event_name == 'workflow_dispatch' }}
           WEEKLY: ${{ github.event.schedule == '43 5 * * 0' }}
         run: |
-          names=$(.ci/suite --list | jq -cRn --argjson weekly "$WEEKLY" '[inputs | select((. == "weekly") == $weekly)]')
+          names=$(.ci/suite --list | jq -cRn --argjson all "$ALL" --argjson weekly "$WEEKLY" '[inputs | select($all or (. == "weekly") == $weekly)]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
   suite:
