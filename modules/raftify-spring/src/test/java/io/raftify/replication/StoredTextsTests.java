@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.divergence.Divergence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.encoding.exact.Differences;
@@ -75,6 +76,11 @@ class StoredTextsTests {
     }
 
     @Test
+void divergenceFromAnsweredCallsHasItsReleasedText() {
+assertThat(Divergence.ANSWERED).isEqualTo("whose results the callers have received");
+}
+
+@Test
     void exceptionsHaveTheirReleasedTexts() {
         assertThat(BulkImport.REJECTED_BATCH).isEqualTo("A batch of the job '");
         assertThat(BulkImport.OTHER_SOURCE).isEqualTo("its source does not begin with the ");
