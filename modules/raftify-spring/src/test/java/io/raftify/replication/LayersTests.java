@@ -106,8 +106,8 @@ class LayersTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"encoding", "encoding.schema", "encoding.exact", "encoding.format", "encoding.change"})
-    void encodingIsUsedThroughTheClassesThatItsCommentsName(String part) throws IOException {
+    @ValueSource(strings = {"encoding", "encoding.schema", "encoding.exact", "encoding.format", "encoding.change", "graph", "types", "types.kotlin", "kotlin"})
+void valuesAreUsedThroughTheClassesThatTheirCommentsName(String part) throws IOException {
         Path comment = VALUE_SOURCES.resolve(part.replace('.', '/')).resolve("package-info.java");
         List<String> named = NAMED_CLASS
                 .matcher(Files.readString(comment))
@@ -116,7 +116,7 @@ class LayersTests {
                 .toList();
 
         assertThat(replication()
-                        .filter(type -> !partOf(type).matches("encoding.*|graph"))
+                        .filter(type -> !partOf(type).matches("encoding.*|graph|types.*|kotlin"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                         .filter(target -> target.getPackageName().equals(ROOT + "." + part))

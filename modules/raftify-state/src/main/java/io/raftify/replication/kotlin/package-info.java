@@ -1,4 +1,8 @@
-/** Support for Kotlin, which is optional: a class that refers to Kotlin's libraries is loaded only for Kotlin code. */
+/**
+ * Support for Kotlin, which is optional: a class that refers to Kotlin's libraries is loaded only for Kotlin code.
+ *
+ * <p>Entry points: {@code KotlinTypes} and {@code SuspendFunctions}.
+ */
 @NullMarked
 package io.raftify.replication.kotlin;
 
