@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.replication.ReplicatedBeanException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ final class Refusals {
     private static final int MAX_LISTED = 100;
     private static final Pattern CONVERTER =
             Pattern.compile("(write a converter for \\S+): class .*?ValueConverter(?=[.;]( |$))");
-    private static final String FIELD = "its field ";
+    
 
     /** Many commands and fields may lead to one faulty field, which is named once. */
     private final Map<String, ReplicatedBeanException> found = new LinkedHashMap<>();
@@ -41,7 +42,7 @@ final class Refusals {
 
     private static String keyOf(ReplicatedBeanException refusal) {
         String problem = refusal.problem();
-        int start = problem.lastIndexOf(FIELD);
+        int start = problem.lastIndexOf(TypeProblem.FIELD);
         return start < 0 || problem.contains("\n") ? String.valueOf(refusal.getMessage()) : problem.substring(start);
     }
 

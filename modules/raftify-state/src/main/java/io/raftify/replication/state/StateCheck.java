@@ -1,5 +1,6 @@
 package io.raftify.replication.state;
 
+import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.graph.Shapes;
@@ -169,10 +170,9 @@ final class StateCheck {
     }
 
     private void encodable(String what, ResolvableType declared) {
-        for (String problem : shapes.format().problemsWith(declared, type)) {
+        for (TypeProblem problem : shapes.format().problemsWithin(declared, type)) {
             problems.add(refused(
-                    what + " cannot be encoded: " + problem + ".",
-                    problem.startsWith("its field ")
+                    what + " cannot be encoded: " + problem.clause() + ".", problem.inField()
                             ? "Make that change, or mark the field that holds it @Derived if it is only a cache."
                             : "Change the type of the field."));
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding.format;
 
+import java.util.stream.Collectors;
 import io.raftify.replication.bytecode.ClassCode;
 import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.encoding.exact.ConvertedValues;
@@ -25,9 +26,24 @@ final class TypeProblems {
 
     private static final int MAX_STEPS_SHOWN = 4;
 
-    /** A type, and the last steps of the path to it. */
+    private record Step(String text, boolean isField) {}
+
+/** A type, and the last steps of the path to it. */
     private record Place(
-            ValueType type, List<String> steps, @Nullable Field field) {}
+            ValueType type, List<Step> steps, @Nullable Field field) {
+
+TypeProblem problem(String cause) {
+return problem(new TypeProblem(cause, false));
+}
+
+TypeProblem problem(TypeProblem cause) {
+if (steps.isEmpty()) {
+return cause;
+}
+String path = steps.stream().map(Step::text).collect(Collectors.joining());
+return new TypeProblem(path + cause.clause(), steps.get(0).isField());
+}
+}
 
     private final EncodableTypes rules;
     private final @Nullable Class<?> bean;
@@ -38,36 +54,32 @@ final class TypeProblems {
         this.bean = bean;
     }
 
-    List<String> within(ValueType root) {
+    List<TypeProblem> within(ValueType root) {
         return rules.supports(root) ? List.of() : search(root, true);
     }
 
-    private List<String> search(ValueType root, boolean stopAtLibraries) {
-        Set<String> problems = new LinkedHashSet<>();
+    private List<TypeProblem> search(ValueType root, boolean stopAtLibraries) {
+        Set<TypeProblem> problems = new LinkedHashSet<>();
         Set<ValueType> seen = new HashSet<>();
         Deque<Place> pending = new ArrayDeque<>(List.of(new Place(root, List.of(), null)));
-        for (Place place = pending.poll(); place != null; place = pending.poll()) {
+        while (!pending.isEmpty()) {
+Place place = pending.remove();
             ValueType type = place.type;
             List<Part> faulty = rules.partsOf(type).stream()
                     .filter(part -> !rules.supports(part.type()))
                     .toList();
-            String path = String.join("", place.steps);
             String ofKotlin = place.field != null ? KotlinRefusals.of(place.field) : null;
             if (ofKotlin != null) {
-                problems.add(path + ofKotlin);
+                problems.add(place.problem(ofKotlin));
             } else if (stopAtLibraries && needsConverter(type, faulty)) {
-                String cause = search(type, false).get(0);
-                // The application cannot follow advice about a library's class.
-                problems.add(path
-                        + (ClassModel.isJdk(type.raw()) ? cause + ", or " : cause.replaceFirst("; .*", "") + "; ")
-                        + ConvertedValues.converterFor(type.raw()));
+                problems.add(place.problem(missingConverter(type)));
                 for (ValueType argument : type.arguments()) {
                     if (argument.isObject() && !rules.supports(argument)) {
                         pending.add(new Place(argument, place.steps, null));
                     }
                 }
             } else if (faulty.isEmpty() || !type.isObject() || seen.add(type)) {
-                Optional.ofNullable(rules.problemOf(type)).ifPresent(problem -> problems.add(path + problem));
+                Optional.ofNullable(rules.problemOf(type)).ifPresent(problem -> problems.add(place.problem(problem)));
                 for (Part part : faulty) {
                     pending.add(step(place, part));
                 }
@@ -76,13 +88,20 @@ final class TypeProblems {
         return List.copyOf(problems);
     }
 
-    private static Place step(Place from, Part part) {
-        List<String> steps = new ArrayList<>(from.steps);
+    private TypeProblem missingConverter(ValueType type) {
+TypeProblem first = search(type, false).get(0);
+// The application cannot follow advice about a library's class.
+String cause = ClassModel.isJdk(type.raw()) ? first.clause() + ", or " : first.clause().replaceFirst("; .*", "") + "; ";
+return new TypeProblem(cause + ConvertedValues.converterFor(type.raw()), first.inField());
+}
+
+private static Place step(Place from, Part part) {
+        List<Step> steps = new ArrayList<>(from.steps);
         String owner = from.type.raw().getSimpleName();
         switch (from.type.kind()) {
-            case RECORD, CLASS -> steps.add("its field " + owner + "." + part.name() + ": ");
-            case SEALED -> steps.add("its subtype " + part.type().raw().getSimpleName() + ": ");
-            case CONVERTED -> steps.add("the stored form of " + owner + ": ");
+            case RECORD, CLASS -> steps.add(new Step(TypeProblem.FIELD + owner + "." + part.name() + ": ", true));
+            case SEALED -> steps.add(new Step("its subtype " + part.type().raw().getSimpleName() + ": ", false));
+            case CONVERTED -> steps.add(new Step("the stored form of " + owner + ": ", false));
             default -> {}
         }
         return new Place(
