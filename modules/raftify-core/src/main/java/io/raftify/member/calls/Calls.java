@@ -171,7 +171,8 @@ public final class Calls {
             return CompletableFuture.failedFuture(new ProposalTooLargeException("Not proposed: the command has "
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));
         }
-        entry.setCommand(UnsafeByteOperations.unsafeWrap(command));
+        // The caller may reuse its array, and both the leader's checks and a retry read the command later.
+entry.setCommand(ByteString.copyFrom(command));
         if (key != null) {
             entry.setKey(Key.newBuilder()
                     .setName(ByteString.copyFrom(key.name()))
