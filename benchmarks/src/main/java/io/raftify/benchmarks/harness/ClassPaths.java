@@ -25,7 +25,7 @@ public final class ClassPaths {
                         new IOException("There is no baseline build. Set BENCHMARKS_BASELINE to a compiled checkout."));
         try (Stream<Path> jars = Files.list(libraries)) {
             return Stream.concat(
-                            baseline.classPath("jraft", "core", "client", "state", "spring", "autoconfigure"),
+                            baseline.classPath("jraft", "asm", "core", "client", "state", "spring", "autoconfigure"),
                             jars.filter(jar -> !jar.getFileName().toString().startsWith("raftify-"))
                                     .map(Path::toString))
                     .collect(Collectors.joining(File.pathSeparator));

@@ -37,20 +37,11 @@ final class BeanPeer implements Peer {
 
     /** Like the starter, it lacks the coordination module. */
     private static String classPath(@Nullable Baseline baseline) {
-        Stream<String> own = Stream.of(HostProcess.CLASS_PATH.split(File.pathSeparator, -1));
-        if (baseline == null) {
-            return own.filter(entry -> !isModule(entry, "coordination"))
-                    .collect(Collectors.joining(File.pathSeparator));
-        }
-        return Stream.concat(
-                        own.filter(entry -> !isModule(entry, "")),
-                        baseline.classPath("jraft", "core", "client", "lmdb", "state", "spring", "autoconfigure"))
-                .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    private static boolean isModule(String entry, String prefix) {
-        return entry.matches(".*/raftify-" + prefix + "[^/]*(\\.jar|/target/classes)");
-    }
+        String all = baseline == null ? HostProcess.CLASS_PATH : baseline.replaceRaftifyIn(HostProcess.CLASS_PATH);
+return Stream.of(all.split(File.pathSeparator, -1))
+.filter(entry -> !entry.matches(".*/raftify-coordination[^/]*(\\.jar|/target/classes)"))
+.collect(Collectors.joining(File.pathSeparator));
+}
 
     @Override
     public String name() {
