@@ -1,6 +1,5 @@
 package io.raftify.autoconfigure;
 
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.annotation.ReplicatedCommand;
@@ -9,6 +8,7 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StreamedState;
+import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -23,8 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -109,7 +107,9 @@ class SnapshotsLargerThanTheHeapTests {
                 "--raftify.proposal.timeout=60s",
                 "--raftify.read.timeout=60s"));
         ports.forEach((peer, port) -> arguments.add("--raftify.cluster.peers." + peer + "=127.0.0.1:" + port));
-        ChildProcess member = new ChildProcess(directory.resolve(members.size() + "-" + id + ".log"), PATIENCE).start(Processes.java(List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments));
+        ChildProcess member = new ChildProcess(directory.resolve(members.size() + "-" + id + ".log"), PATIENCE)
+                .start(Processes.java(
+                        List.of("-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"), Application.class, arguments));
         members.add(member);
         return member;
     }

@@ -1,10 +1,10 @@
 package io.raftify.autoconfigure;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.RaftNode;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

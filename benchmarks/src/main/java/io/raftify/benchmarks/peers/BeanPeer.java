@@ -38,10 +38,10 @@ final class BeanPeer implements Peer {
     /** Like the starter, it lacks the coordination module. */
     private static String classPath(@Nullable Baseline baseline) {
         String all = baseline == null ? HostProcess.CLASS_PATH : baseline.replaceRaftifyIn(HostProcess.CLASS_PATH);
-return Stream.of(all.split(File.pathSeparator, -1))
-.filter(entry -> !entry.matches(".*/raftify-coordination[^/]*(\\.jar|/target/classes)"))
-.collect(Collectors.joining(File.pathSeparator));
-}
+        return Stream.of(all.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.matches(".*/raftify-coordination[^/]*(\\.jar|/target/classes)"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
 
     @Override
     public String name() {

@@ -1,10 +1,9 @@
 package io.raftify.coordination;
 
-import io.raftify.testing.ChildProcess;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftify.testing.ChildProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -56,7 +55,8 @@ final class HaProxy implements AutoCloseable {
 
     private void start() {
         ProcessBuilder command = new ProcessBuilder(PROGRAM.toString(), "-db", "-f", configuration.toString());
-processes.add(new ChildProcess(configuration.resolveSibling("haproxy.log"), TestApplication.MINUTE).start(command));
+        processes.add(
+                new ChildProcess(configuration.resolveSibling("haproxy.log"), TestApplication.MINUTE).start(command));
         await().atMost(TestApplication.MINUTE).until(this::accepts);
     }
 
@@ -76,13 +76,11 @@ processes.add(new ChildProcess(configuration.resolveSibling("haproxy.log"), Test
     /** Leaves the connections open and silent, as a gateway does that has forgotten them. New ones work. */
     void forgetConnections() {
         ChildProcess current = processes.get(processes.size() - 1);
-current.signal("TTOU");
+        current.signal("TTOU");
         await().atMost(TestApplication.MINUTE).until(() -> !accepts());
         current.pause();
         start();
     }
-
-    
 
     @Override
     public void close() {

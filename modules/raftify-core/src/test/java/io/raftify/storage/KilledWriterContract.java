@@ -1,7 +1,5 @@
 package io.raftify.storage;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -10,6 +8,8 @@ import io.raftify.fuzz.Fuzz;
 import io.raftify.member.MemberParts;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.raftify.testing;
 
-import java.nio.charset.StandardCharsets;
-import java.io.OutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,20 +22,20 @@ import org.jspecify.annotations.Nullable;
 public final class ChildProcess implements AutoCloseable {
 
     private static final Duration SIGNAL_TIMEOUT = Duration.ofMinutes(2);
-private static final Duration LINE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration LINE_TIMEOUT = Duration.ofMinutes(3);
 
-/** The interval is short, so that a test can kill the process right after a line. */
-private static final Duration LINE_POLL_INTERVAL = Duration.ofMillis(1);
+    /** The interval is short, so that a test can kill the process right after a line. */
+    private static final Duration LINE_POLL_INTERVAL = Duration.ofMillis(1);
 
     private final Path log;
-private final LogLines lines;
+    private final LogLines lines;
     private final Duration exitTimeout;
     private volatile @Nullable Process process;
     private volatile boolean paused;
 
     public ChildProcess(Path log, Duration exitTimeout) {
         this.log = log;
-this.lines = new LogLines(log);
+        this.lines = new LogLines(log);
         this.exitTimeout = exitTimeout;
     }
 
@@ -56,45 +56,46 @@ this.lines = new LogLines(log);
     }
 
     /** Waits for the next line with the prefix. If the process ends without one, prints the skipped lines and returns null. */
-public @Nullable String lineStartingWith(String prefix) {
-    StringBuilder skipped = new StringBuilder();
-    long deadline = System.nanoTime() + LINE_TIMEOUT.toNanos();
-    while (deadline - System.nanoTime() > 0) {
-        // This comes first, because the process can write its last line and end between the two steps.
-        boolean ended = !isAlive();
-        String line = lines.poll();
-        if (line != null) {
-            if (line.startsWith(prefix)) {
-                return line;
+    public @Nullable String lineStartingWith(String prefix) {
+        StringBuilder skipped = new StringBuilder();
+        long deadline = System.nanoTime() + LINE_TIMEOUT.toNanos();
+        while (deadline - System.nanoTime() > 0) {
+            // This comes first, because the process can write its last line and end between the two steps.
+            boolean ended = !isAlive();
+            String line = lines.poll();
+            if (line != null) {
+                if (line.startsWith(prefix)) {
+                    return line;
+                }
+                skipped.append(line).append('\n');
+            } else if (ended) {
+                System.out.print(skipped);
+                return null;
+            } else {
+                awaitExit(started(), LINE_POLL_INTERVAL);
             }
-            skipped.append(line).append('\n');
-        } else if (ended) {
-            System.out.print(skipped);
-            return null;
-        } else {
-            awaitExit(started(), LINE_POLL_INTERVAL);
         }
+        throw new IllegalStateException(
+                "A process wrote no line '" + prefix + "' within " + LINE_TIMEOUT + ". It wrote:\n" + skipped);
     }
-    throw new IllegalStateException("A process wrote no line '" + prefix + "' within " + LINE_TIMEOUT + ". It wrote:\n" + skipped);
-}
 
-/** Waits for the next line with the prefix, and fails if the process ends without one. */
-public String awaitLine(String prefix) {
-    String line = lineStartingWith(prefix);
-    if (line == null) {
-        throw new IllegalStateException("A process ended without a line '" + prefix + "'. See " + log);
+    /** Waits for the next line with the prefix, and fails if the process ends without one. */
+    public String awaitLine(String prefix) {
+        String line = lineStartingWith(prefix);
+        if (line == null) {
+            throw new IllegalStateException("A process ended without a line '" + prefix + "'. See " + log);
+        }
+        return line;
     }
-    return line;
-}
 
-/** Writes a line to the standard input of the process. */
-public void tell(String line) throws IOException {
-    OutputStream input = started().getOutputStream();
-    input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
-    input.flush();
-}
+    /** Writes a line to the standard input of the process. */
+    public void tell(String line) throws IOException {
+        OutputStream input = started().getOutputStream();
+        input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        input.flush();
+    }
 
-public boolean isAlive() {
+    public boolean isAlive() {
         Process current = process;
         return current != null && current.isAlive();
     }
@@ -147,11 +148,11 @@ public boolean isAlive() {
     }
 
     /** Sends SIGKILL to the processes that this one has started, such as the browser of a driver. */
-public void killDescendants() {
-    started().descendants().forEach(ProcessHandle::destroyForcibly);
-}
+    public void killDescendants() {
+        started().descendants().forEach(ProcessHandle::destroyForcibly);
+    }
 
-/** Returns true at once if the process was never started. */
+    /** Returns true at once if the process was never started. */
     public boolean exitsWithin(Duration timeout) throws InterruptedException {
         Process current = process;
         return current == null || current.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -176,7 +177,7 @@ public void killDescendants() {
     }
 
     /** Sends a signal, such as {@code TTOU}. */
-public void signal(String name) {
+    public void signal(String name) {
         String command = "kill -" + name + " " + pid();
         try {
             Process shell = new ProcessBuilder("sh", "-c", command).start();

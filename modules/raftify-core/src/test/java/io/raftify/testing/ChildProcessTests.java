@@ -1,17 +1,17 @@
 package io.raftify.testing;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Scanner;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Scanner;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -44,41 +44,43 @@ class ChildProcessTests {
     }
 
     @Test
-void linesAreReadWholeAndInOrderAlsoAfterAKill() throws IOException {
-    try (ChildProcess process = Processes.fork(Echo.class, List.of())) {
-        process.tell("other;echo 1;ec");
-        assertThat(process.awaitLine("echo")).isEqualTo("echo 1");
+    void linesAreReadWholeAndInOrderAlsoAfterAKill() throws IOException {
+        try (ChildProcess process = Processes.fork(Echo.class, List.of())) {
+            process.tell("other;echo 1;ec");
+            assertThat(process.awaitLine("echo")).isEqualTo("echo 1");
 
-        process.tell("ho 2;echo 3;echo cut off");
-        assertThat(process.awaitLine("echo")).isEqualTo("echo 2");
-        process.close();
+            process.tell("ho 2;echo 3;echo cut off");
+            assertThat(process.awaitLine("echo")).isEqualTo("echo 2");
+            process.close();
 
-        assertThat(process.lineStartingWith("echo")).isEqualTo("echo 3");
-        assertThat(process.lineStartingWith("echo")).isNull();
-        assertThatIllegalStateException().isThrownBy(() -> process.awaitLine("echo")).withMessageContaining("ended without");
+            assertThat(process.lineStartingWith("echo")).isEqualTo("echo 3");
+            assertThat(process.lineStartingWith("echo")).isNull();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> process.awaitLine("echo"))
+                    .withMessageContaining("ended without");
+        }
     }
-}
 
-private static void start(ChildProcess process, int run) {
+    private static void start(ChildProcess process, int run) {
         process.start(Processes.java(List.of(), Idle.class, List.of()));
         await().atMost(TIMEOUT).until(() -> Collections.frequency(Files.readAllLines(process.log()), "started") == run);
     }
 
     /** Prints each line of its input at once, with line breaks only in place of the semicolons. */
-static final class Echo {
+    static final class Echo {
 
-    private Echo() {}
+        private Echo() {}
 
-    public static void main(String[] arguments) {
-        Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
-        while (input.hasNextLine()) {
-            System.out.print(input.nextLine().replace(';', '\n'));
-            System.out.flush();
+        public static void main(String[] arguments) {
+            Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
+            while (input.hasNextLine()) {
+                System.out.print(input.nextLine().replace(';', '\n'));
+                System.out.flush();
+            }
         }
     }
-}
 
-static final class Idle {
+    static final class Idle {
 
         private Idle() {}
 

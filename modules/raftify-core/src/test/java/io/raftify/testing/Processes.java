@@ -64,15 +64,15 @@ public final class Processes {
     }
 
     /** Starts a JVM with a heap of 128 MB on the test's class path. Its log is deleted when the test's JVM exits. */
-public static ChildProcess fork(Class<?> main, List<String> options, Object... arguments) throws IOException {
-    List<String> allOptions = new ArrayList<>(QuickStart.options("-Xmx128m"));
-    allOptions.addAll(options);
-    Path log = Files.createTempFile("process", ".log");
-    log.toFile().deleteOnExit();
-    return new ChildProcess(log, Duration.ofSeconds(30)).start(java(allOptions, main, List.of(arguments)));
-}
+    public static ChildProcess fork(Class<?> main, List<String> options, Object... arguments) throws IOException {
+        List<String> allOptions = new ArrayList<>(QuickStart.options("-Xmx128m"));
+        allOptions.addAll(options);
+        Path log = Files.createTempFile("process", ".log");
+        log.toFile().deleteOnExit();
+        return new ChildProcess(log, Duration.ofSeconds(30)).start(java(allOptions, main, List.of(arguments)));
+    }
 
-/** Runs a process until it exits. After the timeout, kills it and fails with its output. */
+    /** Runs a process until it exits. After the timeout, kills it and fails with its output. */
     public static Exited run(ProcessBuilder builder, Duration timeout) throws IOException, InterruptedException {
         Path file = Files.createTempFile("process", ".log");
         try {

@@ -1,10 +1,10 @@
 package io.raftify.testnode;
 
-import io.raftify.testing.ChildProcess;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -69,7 +69,8 @@ public final class SeaweedFs implements AutoCloseable {
             command.add("-" + server + ".port.grpc=" + next.next());
         }
         this.s3Port = ports.get(0);
-        this.process = new ChildProcess(directory.resolve("weed.log"), TIMEOUT).start(new ProcessBuilder(command).directory(directory.toFile()));
+        this.process = new ChildProcess(directory.resolve("weed.log"), TIMEOUT)
+                .start(new ProcessBuilder(command).directory(directory.toFile()));
         Runtime.getRuntime().addShutdownHook(new Thread(process::kill));
         try {
             // The filer needs no signature, and a stored file shows that the volume server is ready too.

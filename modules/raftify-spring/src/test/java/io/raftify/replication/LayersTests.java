@@ -106,8 +106,19 @@ class LayersTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"encoding", "encoding.schema", "encoding.exact", "encoding.format", "encoding.change", "graph", "types", "types.kotlin", "kotlin"})
-void valuesAreUsedThroughTheClassesThatTheirCommentsName(String part) throws IOException {
+    @ValueSource(
+            strings = {
+                "encoding",
+                "encoding.schema",
+                "encoding.exact",
+                "encoding.format",
+                "encoding.change",
+                "graph",
+                "types",
+                "types.kotlin",
+                "kotlin"
+            })
+    void valuesAreUsedThroughTheClassesThatTheirCommentsName(String part) throws IOException {
         Path comment = VALUE_SOURCES.resolve(part.replace('.', '/')).resolve("package-info.java");
         List<String> named = NAMED_CLASS
                 .matcher(Files.readString(comment))

@@ -1,8 +1,8 @@
 package io.raftify.replication;
 
-import io.raftify.replication.divergence.Divergence;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.divergence.Divergence;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
@@ -76,11 +76,11 @@ class StoredTextsTests {
     }
 
     @Test
-void divergenceFromAnsweredCallsHasItsReleasedText() {
-assertThat(Divergence.ANSWERED).isEqualTo("whose results the callers have received");
-}
+    void divergenceFromAnsweredCallsHasItsReleasedText() {
+        assertThat(Divergence.ANSWERED).isEqualTo("whose results the callers have received");
+    }
 
-@Test
+    @Test
     void exceptionsHaveTheirReleasedTexts() {
         assertThat(BulkImport.REJECTED_BATCH).isEqualTo("A batch of the job '");
         assertThat(BulkImport.OTHER_SOURCE).isEqualTo("its source does not begin with the ");

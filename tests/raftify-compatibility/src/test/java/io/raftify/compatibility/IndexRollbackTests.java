@@ -37,10 +37,7 @@ class IndexRollbackTests {
     void indexIsNeverStale(int level) throws Exception {
         Version released =
                 new Version(ReleaseBuild.of(Release.PREVIEW_3).applicationClassPath(), Tickets.Office.class, level);
-        Version indexed = new Version(
-                Jvm.classPath(),
-                Tickets.IndexedOffice.class,
-                level);
+        Version indexed = new Version(Jvm.classPath(), Tickets.IndexedOffice.class, level);
         Path work = Path.of("target", "index-rollback", "level-" + level).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);

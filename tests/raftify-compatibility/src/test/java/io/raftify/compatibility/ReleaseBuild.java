@@ -89,8 +89,8 @@ final class ReleaseBuild {
         if (!Jvm.succeeds(
                 new ProcessBuilder("git", "-C", "../..", "archive", "-o", sources.toString(), release.revision()),
                 log)) {
-            throw new IllegalStateException("Cannot read release " + release.name() + " from git history (see "
-                    + log + "). Run 'git fetch --unshallow'.");
+            throw new IllegalStateException("Cannot read release " + release.name() + " from git history (see " + log
+                    + "). Run 'git fetch --unshallow'.");
         }
         FileSystemUtils.deleteRecursively(checkout);
         Archives.extract(sources, checkout);

@@ -146,7 +146,10 @@ class ReleasedEntriesTests {
         leader.lead();
 
         assertThat(leader.http().send("POST", "/hotel/refused").body()).contains("previews 5 and 6");
-assertThat(leader.call("GET", "/actuator/raft").at("/warnings/leaderUnverified").asString()).contains("previews 5 and 6");
+        assertThat(leader.call("GET", "/actuator/raft")
+                        .at("/warnings/leaderUnverified")
+                        .asString())
+                .contains("previews 5 and 6");
 
         members.get(2).stop(true);
         start(members.get(2), Jvm.classPath());

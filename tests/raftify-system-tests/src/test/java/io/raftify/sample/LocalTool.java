@@ -1,18 +1,18 @@
 package io.raftify.sample;
 
-import io.raftify.testing.ChildProcess;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftify.member.FreePorts;
+import io.raftify.testing.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +77,6 @@ public final class LocalTool implements AutoCloseable {
     @Override
     public void close() {
         process.killDescendants();
-process.close();
+        process.close();
     }
 }

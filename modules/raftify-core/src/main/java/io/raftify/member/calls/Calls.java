@@ -172,7 +172,7 @@ public final class Calls {
                     + command.length + " bytes, but at most " + maxSize + " are allowed."));
         }
         // The caller may reuse its array, and both the leader's checks and a retry read the command later.
-entry.setCommand(ByteString.copyFrom(command));
+        entry.setCommand(ByteString.copyFrom(command));
         if (key != null) {
             entry.setKey(Key.newBuilder()
                     .setName(ByteString.copyFrom(key.name()))

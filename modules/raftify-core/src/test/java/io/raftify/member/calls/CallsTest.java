@@ -429,20 +429,20 @@ class CallsTest {
     }
 
     @Test
-void a_caller_may_reuse_its_array_while_the_command_is_in_flight() throws Exception {
-byte[] buffer = {1};
-CompletableFuture<byte[]> call = calls.propose(buffer, null, LONG);
-buffer[0] = 2;
+    void a_caller_may_reuse_its_array_while_the_command_is_in_flight() throws Exception {
+        byte[] buffer = {1};
+        CompletableFuture<byte[]> call = calls.propose(buffer, null, LONG);
+        buffer[0] = 2;
 
-next().answer(Outcome.of(Kind.FORGOTTEN));
-Sent renamed = next();
+        next().answer(Outcome.of(Kind.FORGOTTEN));
+        Sent renamed = next();
 
-assertThat(renamed.entry.getCommand().toByteArray()).containsExactly(1);
-renamed.answer(done());
-assertDone(call);
-}
+        assertThat(renamed.entry.getCommand().toByteArray()).containsExactly(1);
+        renamed.answer(done());
+        assertDone(call);
+    }
 
-@Test
+    @Test
     void a_caller_that_cancels_learns_what_is_certain_by_then() throws Exception {
         CompletableFuture<byte[]> onItsWay = propose(LONG);
         next();

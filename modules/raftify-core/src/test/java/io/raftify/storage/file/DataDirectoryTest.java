@@ -1,7 +1,5 @@
 package io.raftify.storage.file;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -12,6 +10,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.raftify.node.NodeStartException;
 import io.raftify.node.NodeStartException.Reason;
 import io.raftify.storage.DataDirectory;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

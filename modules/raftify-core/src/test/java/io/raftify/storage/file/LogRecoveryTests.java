@@ -1,7 +1,5 @@
 package io.raftify.storage.file;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +9,8 @@ import io.raftify.fuzz.Fuzz;
 import io.raftify.storage.DamagedException;
 import io.raftify.storage.LogBounds;
 import io.raftify.storage.SmallDisk;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.raftify.storage.lmdb;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
@@ -17,6 +15,8 @@ import io.raftify.node.StateTables;
 import io.raftify.node.StorageType;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.storage.DurableFiles;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,8 @@ class AddressSpaceTests {
     @CsvSource({"log, open", "log, growth", "tables, open", "tables, growth"})
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void failureNamesTheAddressSpaceAndNotTheDisk(String part, String moment, @TempDir Path root) throws Exception {
-        try (ChildProcess member = Processes.fork(Member.class, List.of("-Xmx512m"), root, FreePorts.one(), part, moment)) {
+        try (ChildProcess member =
+                Processes.fork(Member.class, List.of("-Xmx512m"), root, FreePorts.one(), part, moment)) {
             assertThat(member.lineStartingWith("failure: "))
                     .contains(root.resolve(part).toString(), "address space", "ulimit -v")
                     .doesNotContain("disk", "data-dir", "Exception");

@@ -1,7 +1,5 @@
 package io.raftify.storage.lmdb;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static io.raftify.storage.Entries.entries;
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +15,8 @@ import io.raftify.storage.MemberStore;
 import io.raftify.storage.SmallDisk;
 import io.raftify.storage.StoreReader;
 import io.raftify.storage.TermAndVote;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.raftify.storage.lmdb;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.raftify.storage.rocksdb;
 
-import io.raftify.testing.Processes;
-import io.raftify.testing.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
@@ -12,6 +10,8 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.testing.ChildProcess;
+import io.raftify.testing.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

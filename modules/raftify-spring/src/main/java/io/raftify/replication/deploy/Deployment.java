@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /** Connects the {@link Shell} to the member, to the state machine and to the calls of the application. */
 public final class Deployment implements Referee, AutoCloseable {
 
-private static final String BETWEEN_PREVIEWS = "members run previews 5 and 6 of raftify, which can apply this"
- + " application's commands differently. Upgrade or remove the members of preview 6, also those that are down";
+    private static final String BETWEEN_PREVIEWS = "members run previews 5 and 6 of raftify, which can apply this"
+            + " application's commands differently. Upgrade or remove the members of preview 6, also those that are down";
 
     private static final Logger log = LoggerFactory.getLogger(Deployment.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -105,10 +105,12 @@ private static final String BETWEEN_PREVIEWS = "members run previews 5 and 6 of 
         node.addWarning("statesDiffer", () -> isUndecided() ? Wait.VOTES.message() : mismatches.warning());
         node.addWarning("replayUnchecked", () -> hasStarted() ? shell().takenOver() : null);
         node.addWarning("leaderUnverified", () -> {
-            if (hasStarted() && isBetweenPreviews() && shell().member.self().equals(shell().member.leader())) {
-return "This leader takes no commands, because " + BETWEEN_PREVIEWS + ".";
-}
-boolean refuses = hasStarted() && shell().ledTerm() != 0 && !shell().takesCommands();
+            if (hasStarted()
+                    && isBetweenPreviews()
+                    && shell().member.self().equals(shell().member.leader())) {
+                return "This leader takes no commands, because " + BETWEEN_PREVIEWS + ".";
+            }
+            boolean refuses = hasStarted() && shell().ledTerm() != 0 && !shell().takesCommands();
             return refuses && watch().waitsLong()
                     ? "This leader takes no commands. " + shell().waitsFor().message()
                     : null;
@@ -476,7 +478,7 @@ boolean refuses = hasStarted() && shell().ledTerm() != 0 && !shell().takesComman
     public @Nullable String refusal(long term) {
         Shell shell = shell();
         if (isBetweenPreviews()) {
-return "it takes no commands, because " + BETWEEN_PREVIEWS;
+            return "it takes no commands, because " + BETWEEN_PREVIEWS;
         }
         if ((shell.company().earlierRelease() && !shell.isDoubted())
                 || (shell.takesCommands() && shell.ledTerm() == term)) {
@@ -487,11 +489,11 @@ return "it takes no commands, because " + BETWEEN_PREVIEWS;
     }
 
     private boolean isBetweenPreviews() {
-Peers.Company company = shell().company();
-return company.preview5() && company.preview6() && state.mayDifferOnPreview5();
-}
+        Peers.Company company = shell().company();
+        return company.preview5() && company.preview6() && state.mayDifferOnPreview5();
+    }
 
-@Override
+    @Override
     public @Nullable String rejection(ByteBuffer command) {
         try {
             return disabled.isEmpty()

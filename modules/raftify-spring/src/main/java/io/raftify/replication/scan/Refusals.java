@@ -1,7 +1,7 @@
 package io.raftify.replication.scan;
 
-import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.encoding.format.TypeProblem;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +17,6 @@ final class Refusals {
     private static final int MAX_LISTED = 100;
     private static final Pattern CONVERTER =
             Pattern.compile("(write a converter for \\S+): class .*?ValueConverter(?=[.;]( |$))");
-    
 
     /** Many commands and fields may lead to one faulty field, which is named once. */
     private final Map<String, ReplicatedBeanException> found = new LinkedHashMap<>();

@@ -1,8 +1,8 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.replication.graph.Shapes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredMaps;
@@ -172,7 +172,8 @@ final class StateCheck {
     private void encodable(String what, ResolvableType declared) {
         for (TypeProblem problem : shapes.format().problemsWithin(declared, type)) {
             problems.add(refused(
-                    what + " cannot be encoded: " + problem.clause() + ".", problem.inField()
+                    what + " cannot be encoded: " + problem.clause() + ".",
+                    problem.inField()
                             ? "Make that change, or mark the field that holds it @Derived if it is only a cache."
                             : "Change the type of the field."));
         }

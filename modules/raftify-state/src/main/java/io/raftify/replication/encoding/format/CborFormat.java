@@ -188,11 +188,11 @@ public final class CborFormat {
     /** All such clauses, for a type that this bean declares. */
     public List<String> problemsWith(ResolvableType type, @Nullable Class<?> bean) {
         return problemsWithin(type, bean).stream().map(TypeProblem::clause).toList();
-}
+    }
 
-/** The same problems, for a caller whose advice depends on where they are. */
-public List<TypeProblem> problemsWithin(ResolvableType type, @Nullable Class<?> bean) {
-return new TypeProblems(types, bean).within(ValueType.of(type));
+    /** The same problems, for a caller whose advice depends on where they are. */
+    public List<TypeProblem> problemsWithin(ResolvableType type, @Nullable Class<?> bean) {
+        return new TypeProblems(types, bean).within(ValueType.of(type));
     }
 
     public boolean supports(ValueType type) {

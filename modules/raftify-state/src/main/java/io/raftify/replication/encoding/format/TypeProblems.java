@@ -1,6 +1,5 @@
 package io.raftify.replication.encoding.format;
 
-import java.util.stream.Collectors;
 import io.raftify.replication.bytecode.ClassCode;
 import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.encoding.exact.ConvertedValues;
@@ -19,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Names everything that is wrong within one type, with the shortest path to it. */
@@ -28,22 +28,22 @@ final class TypeProblems {
 
     private record Step(String text, boolean isField) {}
 
-/** A type, and the last steps of the path to it. */
+    /** A type, and the last steps of the path to it. */
     private record Place(
             ValueType type, List<Step> steps, @Nullable Field field) {
 
-TypeProblem problem(String cause) {
-return problem(new TypeProblem(cause, false));
-}
+        TypeProblem problem(String cause) {
+            return problem(new TypeProblem(cause, false));
+        }
 
-TypeProblem problem(TypeProblem cause) {
-if (steps.isEmpty()) {
-return cause;
-}
-String path = steps.stream().map(Step::text).collect(Collectors.joining());
-return new TypeProblem(path + cause.clause(), steps.get(0).isField());
-}
-}
+        TypeProblem problem(TypeProblem cause) {
+            if (steps.isEmpty()) {
+                return cause;
+            }
+            String path = steps.stream().map(Step::text).collect(Collectors.joining());
+            return new TypeProblem(path + cause.clause(), steps.get(0).isField());
+        }
+    }
 
     private final EncodableTypes rules;
     private final @Nullable Class<?> bean;
@@ -63,7 +63,7 @@ return new TypeProblem(path + cause.clause(), steps.get(0).isField());
         Set<ValueType> seen = new HashSet<>();
         Deque<Place> pending = new ArrayDeque<>(List.of(new Place(root, List.of(), null)));
         while (!pending.isEmpty()) {
-Place place = pending.remove();
+            Place place = pending.remove();
             ValueType type = place.type;
             List<Part> faulty = rules.partsOf(type).stream()
                     .filter(part -> !rules.supports(part.type()))
@@ -89,13 +89,15 @@ Place place = pending.remove();
     }
 
     private TypeProblem missingConverter(ValueType type) {
-TypeProblem first = search(type, false).get(0);
-// The application cannot follow advice about a library's class.
-String cause = ClassModel.isJdk(type.raw()) ? first.clause() + ", or " : first.clause().replaceFirst("; .*", "") + "; ";
-return new TypeProblem(cause + ConvertedValues.converterFor(type.raw()), first.inField());
-}
+        TypeProblem first = search(type, false).get(0);
+        // The application cannot follow advice about a library's class.
+        String cause = ClassModel.isJdk(type.raw())
+                ? first.clause() + ", or "
+                : first.clause().replaceFirst("; .*", "") + "; ";
+        return new TypeProblem(cause + ConvertedValues.converterFor(type.raw()), first.inField());
+    }
 
-private static Place step(Place from, Part part) {
+    private static Place step(Place from, Part part) {
         List<Step> steps = new ArrayList<>(from.steps);
         String owner = from.type.raw().getSimpleName();
         switch (from.type.kind()) {
