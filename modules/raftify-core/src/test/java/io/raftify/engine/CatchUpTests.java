@@ -168,12 +168,7 @@ class CatchUpTests {
         }
         // The engine waits five minutes for the answer to a lost offer.
         AtomicBoolean losing = new AtomicBoolean(true);
-        leader.transport()
-                .lose(
-                        behind,
-                        kind -> kind == EngineFacts.INSTALL_SNAPSHOT
-                                && leader.transport().connected(behind)
-                                && losing.get());
+        leader.transport().lose(behind, kind -> kind == EngineFacts.INSTALL_SNAPSHOT && losing.get());
         cluster.start(behind);
 
         await().atMost(DEADLINE).until(() -> leader.node.warnings().containsKey("peerStalled"));
