@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -291,6 +292,7 @@ class TrustTests {
     @Tag("slow")
     void ofTwoMembersThatAreChosenAtOnceAfterTheLossOfTheLeaderAtMostOneCounts() {
         String lost = signOnTheLeader(3);
+        long lastOfLost = status(lost).commitIndex();
         stop(lost);
         List<String> left = others(lost);
 
@@ -313,8 +315,20 @@ class TrustTests {
         awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
 
         start(List.of(lost));
-        awaitStopped(List.of(lost));
-        trust(chosen);
+        String content = PATIENTLY
+                .ignoreException(ReadUnavailableException.class)
+                .until(() -> contentUnlessStopped(lost), Objects::nonNull)
+                .orElse(null);
+        if (content == null) {
+            awaitStopped(List.of(lost));
+            trust(chosen);
+        } else {
+            // The repair can take two snapshots, which compact the log.
+            assertThat(status(chosen).firstIndex())
+                    .as("the member can only have got a snapshot")
+                    .isGreaterThan(lastOfLost);
+            assertThat(content).isEqualTo("[] [signed by " + chosen + ", tea] of 2");
+        }
         awaitAllServe("[] [signed by " + chosen + ", tea] of 2");
     }
 
@@ -449,6 +463,17 @@ class TrustTests {
     private static void assertRefused(Run run, String reason) {
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(Failure.REFUSED);
         assertThat(run.err()).contains(reason);
+    }
+
+    private Optional<String> contentUnlessStopped(String id) {
+        try {
+            return Optional.of(shop(id).content());
+        } catch (ReadUnavailableException unavailable) {
+            if (String.valueOf(unavailable.getMessage()).contains("differs from that of")) {
+                return Optional.empty();
+            }
+            throw unavailable;
+        }
     }
 
     private void awaitStopped(List<String> ids) {
