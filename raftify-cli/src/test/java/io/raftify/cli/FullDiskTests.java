@@ -78,6 +78,34 @@ class FullDiskTests {
         assertThat(cluster.orders().size()).isGreaterThan(stored / 2);
     }
 
+    /** The member has no space to install the tables, so it depends on the entries that it has missed. */
+    @ParameterizedTest
+    @CsvSource({"file", "lmdb"})
+    void aMemberThatMissedFewEntriesCatchesUpFromTheLog(String store) throws Exception {
+        cluster.start(root, 3, 24, SMALL_RESERVE, "raftify.storage.type=" + store);
+        cluster.fill(FullDiskTests::add);
+        int stored = cluster.orders().size();
+        // No compaction can end a shortage of this size.
+        for (String name : List.of("n1", "n2", "n3")) {
+            cluster.disk(name).leave(5 << 20);
+        }
+        cluster.member("n1").close();
+        cluster.member("n2").succeeds("reserve", "orders.thin");
+        Orders ofSecond = cluster.member("n2").context().getBean(Orders.class);
+
+        // On a full disk, each entry leads to a snapshot.
+        for (int i = 0; i < 2; i++) {
+            long before = node("n2").status().commitIndex();
+            retry(() -> ofSecond.thin(0, 0, ""));
+            for (String name : List.of("n2", "n3")) {
+                eventually().until(() -> node(name).status().snapshotIndex() > before);
+            }
+        }
+        cluster.start("n1");
+
+        assertThat(cluster.orders().size()).isEqualTo(stored);
+    }
+
     @Test
     void freePagesCountAfterARestart() throws Exception {
         cluster.start(root, 1, 32, SMALL_RESERVE);

@@ -56,6 +56,9 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** What a snapshot writes between two checks. */
     private static final long LEAST_BYTES = 1 << 20;
 
+    /** Holds the entries of some elections and seals, which are written even while commands are refused. */
+    private static final long NEGLIGIBLE_LOG_BYTES = 64 << 10;
+
     private static final String WAY_OUT = "Free or add space, or let the commands that delete data run with"
             + " 'raftify reserve COMMAND...' (docs/full-disk.md)";
 
@@ -290,6 +293,16 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** Left to terms, votes and what is in flight, also while the reserve is open. */
     private long lastPart() {
         return Math.min(reserve / 4, Math.max(reserve / 16, LEAST_BYTES));
+    }
+
+    /** Whether the log is short, and no shortage needs its space. */
+    public boolean mayKeepLog() {
+        return isLogNegligible() || (!takenByLog && store.compactableBytes() <= reserve / 8);
+    }
+
+    /** Whether the compaction of the log would free too little to let more than a few commands run. */
+    public boolean isLogNegligible() {
+        return store.compactableBytes() <= Math.min(NEGLIGIBLE_LOG_BYTES, leftInReserve / 4);
     }
 
     /** Whether a peer that is about to catch up needs the log, so that a shortage must not compact it now. */

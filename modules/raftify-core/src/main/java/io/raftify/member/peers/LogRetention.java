@@ -116,8 +116,10 @@ public final class LogRetention {
         });
         schedule.postpone(!waiting.isEmpty());
         long nearby = oldestOfNearbyPeers(own);
-        room.logRetained(nearby < own.lastIndex());
-        long retained = Math.min(nearby, oldestNeeded(own, receiving));
+        long dependent = oldestOfPeersThatDependOnTheLog(own);
+        // A peer may stay down, so it must not prevent a compaction that lets the others take commands again.
+        room.logRetained(nearby < own.lastIndex() || (dependent < own.lastIndex() && room.isLogNegligible()));
+        long retained = Math.min(Math.min(nearby, dependent), oldestNeeded(own, receiving));
         consensus.retainLog(retained);
         if (waiting.isEmpty()) {
             postponedAfter = 0;
@@ -156,6 +158,28 @@ public final class LogRetention {
                         && report.getLastIndex() >= Math.max(recentIndex, own.firstIndex() - 1)) {
                     oldest = Math.min(oldest, report.getLastIndex());
                 }
+            }
+        }
+        return oldest;
+    }
+
+    /**
+     * If this disk has no space to receive and load the tables, a peer's disk probably has none either. So a short log is also kept for a
+     * peer that is down, because one missed entry would otherwise keep it from catching up.
+     */
+    private long oldestOfPeersThatDependOnTheLog(Consensus.State own) {
+        long oldest = Long.MAX_VALUE;
+        if (2 * tables.storedBytes() <= Math.max(0, room.left()) || !room.mayKeepLog()) {
+            return oldest;
+        }
+        long beforeLog = own.firstIndex() - 1;
+        for (String peer : own.members().all()) {
+            MemberReport report = peers.report(peer);
+            if (report == null && !peers.isHeard(peer)) {
+                // The peer has been down since this member started, so it may need every entry.
+                oldest = beforeLog;
+            } else if (report != null && report.getLastIndex() >= beforeLog) {
+                oldest = Math.min(oldest, report.getLastIndex());
             }
         }
         return oldest;
