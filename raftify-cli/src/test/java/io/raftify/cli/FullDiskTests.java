@@ -107,6 +107,23 @@ class FullDiskTests {
     }
 
     @Test
+    void theOpenReserveCompactsTheLogWithoutSpaceForANewSnapshot() throws Exception {
+        cluster.start(root, 1, 64, SMALL_RESERVE);
+        for (int i = 0; i < 8; i++) {
+            cluster.orders().thin(0, 0, TEXT.repeat(500));
+        }
+        node().snapshot().get();
+        add(cluster.orders());
+        // One write takes the space, so the member has no time for another snapshot.
+        cluster.disk("n1").take(cluster.disk("n1").free() - (400 << 10));
+
+        cluster.member("n1").succeeds("reserve", "orders.clear");
+        cluster.orders().clear();
+
+        assertThat(cluster.orders().size()).isOne();
+    }
+
+    @Test
     void freePagesCountAfterARestart() throws Exception {
         cluster.start(root, 1, 32, SMALL_RESERVE);
         cluster.fill(FullDiskTests::add);

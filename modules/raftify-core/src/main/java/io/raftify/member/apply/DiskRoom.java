@@ -113,6 +113,8 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     private volatile boolean takenByLog;
 
+    private volatile boolean exhausted;
+
     /** Of the looks alone. */
     private long warnedAt = System.nanoTime() - 2 * WARNED_EVERY_NANOS;
 
@@ -153,6 +155,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         long needed = reserve - Math.min(freePages, reserve / 2);
         kept = needed;
         left = free - needed;
+        exhausted = diskReserve.isOpen() && free < leastForSnapshots();
         // Snapshots cannot use the store's free pages, and without snapshots the log is never truncated.
         long forLog = free >= leastForSnapshots() && free < ENDLESS ? free + store.reusableBytes() : free;
         leftForLog = forLog - needed;
@@ -295,9 +298,14 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         return Math.min(reserve / 4, Math.max(reserve / 16, LEAST_BYTES));
     }
 
+    /** Whether not even the open reserve has space for a snapshot. */
+    public boolean isExhausted() {
+        return exhausted;
+    }
+
     /** Whether the log is short, and no shortage needs its space. */
     public boolean mayKeepLog() {
-        return isLogNegligible() || (!takenByLog && store.compactableBytes() <= reserve / 8);
+        return isLogNegligible() || (!takenByLog && !exhausted && store.compactableBytes() <= reserve / 8);
     }
 
     /** Whether the compaction of the log would free too little to let more than a few commands run. */

@@ -121,6 +121,10 @@ public final class LogRetention {
         room.logRetained(nearby < own.lastIndex() || (dependent < own.lastIndex() && room.isLogNegligible()));
         long retained = Math.min(Math.min(nearby, dependent), oldestNeeded(own, receiving));
         consensus.retainLog(retained);
+        if (room.isExhausted() && own.firstIndex() <= snapshotIndex && snapshotIndex <= retained) {
+            // The next snapshot would drop these entries, but it needs their space first.
+            consensus.compactToSnapshot();
+        }
         if (waiting.isEmpty()) {
             postponedAfter = 0;
         } else if (postponedAfter == 0) {
