@@ -38,11 +38,6 @@
       <artifactId>kotlin-reflect</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>org.jetbrains.kotlinx</groupId>
-      <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <optional>true</optional>
-    </dependency>
 
     <dependency>
       <groupId>io.raftify</groupId>

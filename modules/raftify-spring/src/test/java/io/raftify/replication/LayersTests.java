@@ -51,7 +51,7 @@ class LayersTests {
             Set.of("stored.index"),
             Set.of("graph", "stored"),
             Set.of("state"),
-            Set.of("support", "wire", "analysis", "agreement"),
+            Set.of("support", "wire", "analysis", "agreement", "coroutines"),
             Set.of("upgrade"),
             Set.of("divergence"),
             Set.of("deploy"),

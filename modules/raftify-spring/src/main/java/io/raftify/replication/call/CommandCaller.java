@@ -11,7 +11,7 @@ import io.raftify.replication.CommandListener.Outcome;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.lost.WatchedCall;
 import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.CallObserver;

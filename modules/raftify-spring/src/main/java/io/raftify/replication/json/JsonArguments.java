@@ -2,7 +2,7 @@ package io.raftify.replication.json;
 
 import io.raftify.annotation.CommandContext;
 import io.raftify.replication.UnsupportedArgumentException;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.support.Compatibility;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.TypeVariables;

@@ -1,7 +1,7 @@
 package io.raftify.replication.model;
 
 import io.raftify.replication.ReplicatedBeanException;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 

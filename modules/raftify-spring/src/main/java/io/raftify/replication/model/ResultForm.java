@@ -1,6 +1,6 @@
 package io.raftify.replication.model;
 
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;

@@ -3,7 +3,7 @@ package io.raftify.replication.model;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;

@@ -3,7 +3,7 @@ package io.raftify.replication.remote;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.advice.CommandAwareAdvisor;
 import io.raftify.replication.call.CallProgress;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReactiveResult;
 import io.raftify.replication.model.ResultForm;

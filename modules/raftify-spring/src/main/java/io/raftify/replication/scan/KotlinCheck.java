@@ -1,7 +1,7 @@
 package io.raftify.replication.scan;
 
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ResultForm;
 import io.raftify.replication.support.Declarations;

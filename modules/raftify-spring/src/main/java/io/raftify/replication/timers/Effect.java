@@ -1,7 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.model.CheckedBean;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

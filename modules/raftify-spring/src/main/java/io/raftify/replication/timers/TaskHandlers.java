@@ -10,7 +10,7 @@ import io.raftify.leadership.LeaderOnly;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.kotlin.SuspendFunctions;
+import io.raftify.replication.coroutines.SuspendFunctions;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.Signatures;

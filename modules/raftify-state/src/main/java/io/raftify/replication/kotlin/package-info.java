@@ -1,7 +1,7 @@
 /**
  * Support for Kotlin, which is optional: a class that refers to Kotlin's libraries is loaded only for Kotlin code.
  *
- * <p>Entry points: {@code KotlinTypes} and {@code SuspendFunctions}.
+ * <p>Entry point: {@code KotlinTypes}.
  */
 @NullMarked
 package io.raftify.replication.kotlin;

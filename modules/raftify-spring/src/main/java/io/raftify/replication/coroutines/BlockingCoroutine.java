@@ -1,4 +1,4 @@
-package io.raftify.replication.kotlin;
+package io.raftify.replication.coroutines;
 
 import kotlin.ResultKt;
 import kotlin.coroutines.EmptyCoroutineContext;

@@ -1,4 +1,4 @@
-package io.raftify.replication.kotlin;
+package io.raftify.replication.coroutines;
 
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
