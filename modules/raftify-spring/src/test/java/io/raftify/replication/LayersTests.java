@@ -38,7 +38,7 @@ class LayersTests {
 
     /** From the bottom up. A package may use those of the layers below it. */
     private static final List<Set<String>> LAYERS = List.of(
-            Set.of("kotlin"),
+            Set.of("kotlin", "hash"),
             Set.of("bytecode"),
             Set.of("types"),
             Set.of("types.kotlin"),

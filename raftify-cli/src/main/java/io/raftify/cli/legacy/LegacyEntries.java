@@ -6,7 +6,7 @@ import io.raftify.cli.migration.MigrationException;
 import io.raftify.member.dedup.MigratedEntries;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.storage.DamagedException;
 import java.io.DataInputStream;

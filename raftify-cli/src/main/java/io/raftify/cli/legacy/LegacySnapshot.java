@@ -3,7 +3,7 @@ package io.raftify.cli.legacy;
 import com.google.protobuf.ByteString;
 import io.raftify.cli.migration.MigrationException;
 import io.raftify.cli.migration.Source;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -3,7 +3,7 @@ package io.raftify.replication.apply;
 import com.google.protobuf.ByteString;
 import io.raftify.annotation.CommandContext;
 import io.raftify.node.CommittedCommand;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.time.Duration;

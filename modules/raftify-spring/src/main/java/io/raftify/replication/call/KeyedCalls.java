@@ -2,9 +2,9 @@ package io.raftify.replication.call;
 
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CallPayload;
-import io.raftify.replication.encoding.HashedOutput;
-import io.raftify.replication.encoding.Sha256;
 import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.hash.HashedOutput;
+import io.raftify.replication.hash.Sha256;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftify.replication.call;
 
 import com.google.protobuf.ByteString;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package io.raftify.replication.deploy;
 
 import com.google.protobuf.ByteString;
-import io.raftify.replication.encoding.TreeHash;
+import io.raftify.replication.hash.TreeHash;
 import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.Map;

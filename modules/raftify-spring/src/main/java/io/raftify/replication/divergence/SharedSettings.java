@@ -6,7 +6,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Role;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.SettingsReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;

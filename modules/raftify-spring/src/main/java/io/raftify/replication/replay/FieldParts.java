@@ -1,6 +1,6 @@
 package io.raftify.replication.replay;
 
-import io.raftify.replication.encoding.HashedOutput;
+import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;

@@ -1,7 +1,7 @@
 package io.raftify.replication.timers;
 
 import com.google.protobuf.MessageLite;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.Series;
 import io.raftify.replication.wire.TaskRow;
 import io.raftify.replication.wire.TaskState;

@@ -1,7 +1,7 @@
 package io.raftify.replication.timers;
 
 import com.google.protobuf.ByteString;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.TaskRow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import io.raftify.replication.wire.Series;

@@ -3,7 +3,7 @@ package io.raftify.replication.divergence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.internal.DataLayout;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.SettingsReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.encoding.ElementHashes;
-import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.graph.Capture.Node;
 import io.raftify.replication.graph.Shape.Kind;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.graph.Shape.Primitive;
+import io.raftify.replication.hash.ElementHashes;
+import io.raftify.replication.hash.HashedOutput;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;

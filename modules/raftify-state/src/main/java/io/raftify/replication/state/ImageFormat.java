@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
 import io.raftify.node.FormatVersion;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,8 +1,8 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.graph.Capture;
 import io.raftify.replication.graph.GraphDigest;
+import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.stored.StoredField;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.raftify.replication.stored;
 
 import io.raftify.node.PeerTables;
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.HashedOutput;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.types.ValueType;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.raftify.replication.encoding.format;
 
-import io.raftify.replication.encoding.TreeHash;
+import io.raftify.replication.hash.TreeHash;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;

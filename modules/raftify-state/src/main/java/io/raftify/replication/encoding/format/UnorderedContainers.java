@@ -1,6 +1,6 @@
 package io.raftify.replication.encoding.format;
 
-import io.raftify.replication.encoding.ElementHashes;
+import io.raftify.replication.hash.ElementHashes;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.raftify.replication.encoding.schema;
 
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.raftify.replication.stored.index;
 
 import io.raftify.node.StateTable;
 import io.raftify.node.StateTables;
-import io.raftify.replication.encoding.Sha256;
+import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.raftify.replication.encoding.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.TreeHash;
 import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.hash.TreeHash;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.util.ArrayList;

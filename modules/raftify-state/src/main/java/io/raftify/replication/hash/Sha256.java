@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.hash;
 
 import java.security.DigestException;
 import java.security.MessageDigest;
