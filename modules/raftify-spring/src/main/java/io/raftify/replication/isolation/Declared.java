@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.types.Immutability;
+import io.raftify.replication.model.Immutability;
 import io.raftify.replication.types.ValueType;
 import java.util.List;
 import java.util.Map;

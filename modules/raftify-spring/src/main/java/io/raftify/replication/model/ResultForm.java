@@ -1,8 +1,8 @@
 package io.raftify.replication.model;
 
 import io.raftify.replication.coroutines.SuspendFunctions;
+import io.raftify.replication.state.TypeVariables;
 import io.raftify.replication.support.Declarations;
-import io.raftify.replication.types.TypeVariables;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Objects;

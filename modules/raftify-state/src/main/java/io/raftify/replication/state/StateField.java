@@ -16,7 +16,6 @@ import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
-import io.raftify.replication.types.TypeVariables;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.kotlin.KotlinSchema;
 import java.lang.reflect.Field;

@@ -1,6 +1,8 @@
-package io.raftify.replication.types;
+package io.raftify.replication.model;
 
 import io.raftify.replication.bytecode.RecordCode;
+import io.raftify.replication.types.TypeFold;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.raftify.replication.types;
+package io.raftify.replication.state;
 
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
