@@ -17,10 +17,9 @@ import io.raftify.replication.SealedEvolutionTests.First;
 import io.raftify.replication.SealedEvolutionTests.Renamed;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.graph.Capture;
-import io.raftify.replication.graph.GraphDigest;
-import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.types.ValueType;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.testnode.SingleMemberNode;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.ResolvableType;
 import org.springframework.test.util.AopTestUtils;
 
 /** Sealed types in running beans: shared objects, rollback, copies, exceptions, digests and two versions. */
@@ -219,10 +217,10 @@ class SealedBeansTests {
     }
 
     private static String digest(Class<?> declared, Object value) {
-        Shapes shapes = new Shapes(new CborFormat());
-        Capture capture = new Capture();
-        capture.add(shapes.of(ResolvableType.forClass(declared)), value);
-        return HexFormat.of().formatHex(GraphDigest.of(shapes, capture));
+        StateGraphs graphs = new StateGraphs(new CborFormat());
+        StateGraphs.Captured captured = graphs.captureForDigest();
+        captured.add(graphs.shapeOf(ValueType.of(declared), null), value);
+        return HexFormat.of().formatHex(captured.digest());
     }
 
     abstract static class Till<T> {

@@ -157,7 +157,7 @@ public final class BeanDiscovery {
         refusals.throwIfAny();
         new TransientCheck(analysis.transientReads(), codecs)
                 .adviceFor(found.commands())
-                .forEach(state.shapes().inexact()::add);
+                .forEach(state.graphs().inexact()::add);
         beanFactory
                 .getBeanProvider(StandInHandler.class, false)
                 .ifAvailable(standIn -> tasks.addMissing(analysis.tasks().keySet(), found.beans(), standIn));

@@ -58,13 +58,13 @@ final class ModelCheck {
                 .<Class<?>>map(ValueType::raw)
                 .distinct()
                 .toList();
-        state.shapes()
+        state.graphs()
                 .useComparatorsOf(ValueType.reach(roots, ValueType::treeTypes)
                         .filter(type -> type.kind() == ValueType.Kind.CLASS || type.kind() == ValueType.Kind.RECORD)
                         .<Class<?>>map(ValueType::raw)
                         .distinct()
                         .toList());
-        InexactValues inexact = state.shapes().inexact();
+        InexactValues inexact = state.graphs().inexact();
         classes.stream()
                 .flatMap(type -> Stream.ofNullable(warningFor(type, state)))
                 .forEach(inexact::add);

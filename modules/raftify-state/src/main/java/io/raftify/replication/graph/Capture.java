@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To be filled by one thread while nothing in the graph changes. Then it may be read by one thread at a time.
  */
-public final class Capture {
+final class Capture {
 
     /** An object that others may refer to. What an object {@linkplain Shape#isFlat without references} holds stands where it is referred to instead. */
     static final class Node {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** Decides as what kind a captured collection or map is restored. */
-public enum Containers {
+enum Containers {
 
     /** As what it is, unless it has a comparator. Releases below format level 4 read no more. */
     WITHOUT_COMPARATORS,

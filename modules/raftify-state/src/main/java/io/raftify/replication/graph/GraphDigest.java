@@ -23,7 +23,7 @@ import tools.jackson.core.JsonGenerator;
  * is found first. So an object goes into the hash of one that refers to it with its own values, and those of what it refers to, and
  * no deeper; but each object is hashed once by itself, and these hashes are added up.
  */
-public final class GraphDigest {
+final class GraphDigest {
 
     private static final int MOST_AS_IT_IS = 64;
 

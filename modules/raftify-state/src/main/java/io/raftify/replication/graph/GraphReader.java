@@ -41,51 +41,7 @@ import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 
 /** Reads what {@link GraphWriter} wrote, into new objects; what a root began with is not touched. */
-public final class GraphReader {
-
-    /** What is to be read. */
-    public interface Roots {
-
-        /** As what the root is to be read; null if it is passed over. */
-        @Nullable Shape shape(int root);
-
-        /** The container that the root began with; null if there is none that can be emptied and filled. */
-        @Nullable Object start(int root);
-
-        /** Whether a container that a root began with has what belongs into it, and is not to be filled. */
-        default boolean hasContent(Object start) {
-            return false;
-        }
-
-        /** Takes a value. It is complete when {@link GraphReader#read} has returned, and its containers that roots began with when they are filled. */
-        void read(int root, @Nullable Object value);
-
-        /** Receives the elements, or the alternating keys and values, for the container that a root began with. */
-        default void readStart(int root, @Nullable Object[] elements) {}
-
-        /** Whether the root may have been written with other types, so that each of its values has to be checked. */
-        default boolean isConverted(int root) {
-            return false;
-        }
-
-        /** Whether a primitive field that was not written may keep its initial value. */
-        default boolean acceptsNewPrimitives() {
-            return true;
-        }
-
-        /** Whether a tagged object is restored as its constant. */
-        default boolean keepsConstants() {
-            return true;
-        }
-
-        /** Whether a release that tags no constants may have written the graph. */
-        default boolean mayLackTags() {
-            return false;
-        }
-
-        /** Receives the number of bytes that a root took. */
-        default void measured(int root, long bytes) {}
-    }
+final class GraphReader {
 
     /** A type as it was when it was written, and what it is now. */
     private static final class Written {
@@ -162,7 +118,7 @@ public final class GraphReader {
     private static final int MOST_SHAPES = 1 << 20;
 
     private final Shapes shapes;
-    private final Roots roots;
+    private final GraphRoots roots;
 
     private final Subtypes subtypes;
     private final List<@Nullable Object> objects = new ArrayList<>();
@@ -198,7 +154,7 @@ public final class GraphReader {
     /** Whether the root that is being read is. */
     private boolean converting;
 
-    private GraphReader(Shapes shapes, Roots roots, JsonParser in) {
+    private GraphReader(Shapes shapes, GraphRoots roots, JsonParser in) {
         this.shapes = shapes;
         this.roots = roots;
         this.in = in;
@@ -209,7 +165,7 @@ public final class GraphReader {
      * @return empties and fills the containers that roots began with
      * @throws IOException if it is malformed, or does not fit the shapes of today
      */
-    public static Runnable read(Shapes shapes, InputStream source, Roots roots) throws IOException {
+    public static Runnable read(Shapes shapes, InputStream source, GraphRoots roots) throws IOException {
         try (JsonParser in = shapes.format().mapper().createParser(source)) {
             GraphReader reader = new GraphReader(shapes, roots, in);
             reader.read();

@@ -42,7 +42,7 @@ import tools.jackson.core.exc.JacksonIOException;
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
  * is created empty before and filled later. No object stands inside another one, so that a graph may be as deep as it likes.
  */
-public final class GraphWriter {
+final class GraphWriter {
 
     static final int SHELL = -1;
     static final int FILL = -2;

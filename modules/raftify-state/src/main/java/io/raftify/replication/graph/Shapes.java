@@ -32,7 +32,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
 /** The shapes of all types that state is declared with, each once, and the form of the values in them. Thread-safe. */
-public final class Shapes {
+final class Shapes {
 
     private static final TypeFold<Optional<String>> CIRCLES = TypeFold.of(ValueType::partTypes, Shapes::findCircle);
 

@@ -122,7 +122,7 @@ public final class ValueGraphs {
         return HexFormat.of().parseHex(StateSchema.digest(type));
     }
 
-    private final class Root implements GraphReader.Roots {
+    private final class Root implements GraphRoots {
 
         private final Shape shape;
         private final boolean converted;

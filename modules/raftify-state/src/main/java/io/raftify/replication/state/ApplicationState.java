@@ -4,7 +4,7 @@ import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.schema.StateSchema;
-import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.stored.StateAccess;
 import io.raftify.replication.stored.StoredField;
 import io.raftify.replication.stored.StoredMaps;
@@ -36,7 +36,7 @@ public final class ApplicationState {
     /** Near the default limit of a command. Only a larger image is compressed, because preview 4 cannot read that. */
     private static final int LARGEST_PLAIN_IMAGE = 900_000;
 
-    private final Shapes shapes;
+    private final StateGraphs graphs;
     private final StoredMaps storedMaps;
     private final StateSizes sizes = new StateSizes(this::beans);
     private volatile @Nullable List<BeanState> beans;
@@ -54,12 +54,12 @@ public final class ApplicationState {
     public ApplicationState(CborFormat format, StateAccess access) {
         this.storedMaps = new StoredMaps(access);
         this.format = format;
-        this.shapes = new Shapes(format);
+        this.graphs = new StateGraphs(format);
     }
 
     private ApplicationState(ApplicationState whole, List<BeanState> parts) {
         this.format = whole.format;
-        this.shapes = whole.shapes;
+        this.graphs = whole.graphs;
         this.storedMaps = whole.storedMaps;
         this.beans = parts;
         this.typeNotes = whole.typeNotes;
@@ -96,7 +96,7 @@ public final class ApplicationState {
      */
     public BeanState check(
             String bean, Class<?> type, Object target, List<Field> marked, @Nullable StreamedPart streamed) {
-        List<StateField> fields = new StateCheck(bean, type, shapes, storedMaps).check(marked, target);
+        List<StateField> fields = new StateCheck(bean, type, graphs, storedMaps).check(marked, target);
         for (StateField field : fields) {
             StoredField stored = field.stored();
             if (stored != null) {
@@ -187,7 +187,7 @@ public final class ApplicationState {
 
     /** Takes the format level of the commands that follow. */
     public void useFormatLevel(int level) {
-        shapes.useFormatLevel(level);
+        graphs.useFormatLevel(level);
         storedMaps.useFormatLevel(level);
     }
 
@@ -198,7 +198,7 @@ public final class ApplicationState {
 
     /** Whether a field could have this type. */
     public boolean supports(ValueType type) {
-        return shapes.format().supports(type);
+        return graphs.format().supports(type);
     }
 
     /** The types of all fields. */
@@ -276,8 +276,8 @@ public final class ApplicationState {
         return format;
     }
 
-    /** The shapes of what is in the fields. */
-    public Shapes shapes() {
-        return shapes;
+    /** Captures and restores what is in the fields. */
+    public StateGraphs graphs() {
+        return graphs;
     }
 }

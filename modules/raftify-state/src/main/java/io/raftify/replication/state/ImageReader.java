@@ -10,7 +10,7 @@ import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.encoding.schema.StateSchema;
-import io.raftify.replication.graph.GraphReader;
+import io.raftify.replication.graph.GraphRoots;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.state.ImageFormat.ContentStream;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one image into new objects, and puts them where they belong when all could be read. */
-final class ImageReader implements GraphReader.Roots {
+final class ImageReader implements GraphRoots {
 
     /** What becomes of the sections of an image. */
     @FunctionalInterface
@@ -70,7 +70,7 @@ final class ImageReader implements GraphReader.Roots {
             throws IOException {
         this.own = own;
         this.keepsConstants = keepsConstants;
-        this.tables = tables == null ? null : new TableReader(state.shapes().format(), tables, snapshot);
+        this.tables = tables == null ? null : new TableReader(state.graphs().format(), tables, snapshot);
         this.snapshot = snapshot;
         this.sizes = state.sizes();
         try (DataInputStream in = new DataInputStream(snapshot.open());
@@ -151,11 +151,7 @@ final class ImageReader implements GraphReader.Roots {
         if (library != null) {
             others.add(library.read(new DataInputStream(content), plan.beanNames()));
         } else if (plan.entry(section).type() == SectionType.GRAPH) {
-            try {
-                others.add(GraphReader.read(state.shapes(), content, this));
-            } catch (GraphReader.UnreadableRootException unreadable) {
-                throw unreadable(roots.get(unreadable.root()), unreadable.getCause());
-            }
+            others.add(state.graphs().read(content, this, (root, cause) -> unreadable(roots.get(root), cause)));
         } else if (field != null && tables != null) {
             try {
                 others.add(readField(state, field, section, content, tables));

@@ -3,7 +3,7 @@ package io.raftify.replication.state;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.format.TypeProblem;
-import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredMaps;
 import io.raftify.replication.stored.UnfitMapException;
@@ -22,17 +22,17 @@ final class StateCheck {
 
     private final String bean;
     private final String storedBean;
-    private final Shapes shapes;
+    private final StateGraphs graphs;
     private final Class<?> type;
     private final List<UnfitStateException> problems = new ArrayList<>();
     private final StoredMaps maps;
 
-    StateCheck(String bean, Class<?> type, Shapes shapes, StoredMaps maps) {
+    StateCheck(String bean, Class<?> type, StateGraphs graphs, StoredMaps maps) {
         this.storedBean = FormerNames.storedName(bean, type);
         this.maps = maps;
         this.type = type;
         this.bean = bean;
-        this.shapes = shapes;
+        this.graphs = graphs;
     }
 
     /** @throws UnfitStateException if one of them cannot be; it suppresses one for each further problem */
@@ -43,7 +43,7 @@ final class StateCheck {
                 int before = problems.size();
                 StateField checked = check(field, target, state);
                 state.add(checked);
-                String circle = problems.size() > before ? null : Shapes.problemWithCircles(checked.model());
+                String circle = problems.size() > before ? null : StateGraphs.problemWithCycles(checked.model());
                 if (circle != null) {
                     throw refused(
                             "The field '" + field.getName()
@@ -72,7 +72,7 @@ final class StateCheck {
                     what + " is marked @Formerly, which applies only to the fields of values.",
                     "Declare the former name with @ReplicatedState(formerly = ...).");
         }
-        StateField state = new StateField(bean, storedBean, target, field, shapes);
+        StateField state = new StateField(bean, storedBean, target, field, graphs);
         if (before.stream().anyMatch(other -> other.name().equals(state.name()))) {
             throw refused(
                     what + " has the same name as a replicated field of a superclass.",
@@ -170,7 +170,7 @@ final class StateCheck {
     }
 
     private void encodable(String what, ResolvableType declared) {
-        for (TypeProblem problem : shapes.format().problemsWithin(declared, type)) {
+        for (TypeProblem problem : graphs.format().problemsWithin(declared, type)) {
             problems.add(refused(
                     what + " cannot be encoded: " + problem.clause() + ".",
                     problem.inField()

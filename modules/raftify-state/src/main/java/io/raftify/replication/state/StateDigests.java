@@ -1,7 +1,6 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.graph.Capture;
-import io.raftify.replication.graph.GraphDigest;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.stored.StoredField;
 import java.nio.ByteBuffer;
@@ -77,9 +76,9 @@ public final class StateDigests {
                     continue;
                 }
                 try {
-                    Capture captured = StateField.capture(List.of(field));
+                    StateGraphs.Captured captured = field.captureForDigest();
                     size += captured.size();
-                    parts.put(name, () -> GraphDigest.of(state.shapes(), captured));
+                    parts.put(name, captured::digest);
                 } catch (UnwritableStateException unwritable) {
                     parts.put(name, () -> {
                         throw unwritable;

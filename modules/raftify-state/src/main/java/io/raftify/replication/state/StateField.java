@@ -6,12 +6,9 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.graph.AtomicHolder;
-import io.raftify.replication.graph.Capture;
-import io.raftify.replication.graph.Containers;
 import io.raftify.replication.graph.Contents;
-import io.raftify.replication.graph.GraphDigest;
 import io.raftify.replication.graph.Shape;
-import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredField;
@@ -47,16 +44,16 @@ final class StateField {
     private final String schema;
     private final SingletonSupplier<Map<String, List<String>>> sortedKeys;
     private final SingletonSupplier<KotlinSchema> kotlinSchema;
-    private final Shapes shapes;
+    private final StateGraphs graphs;
     private @Nullable Shape shape;
     private @Nullable StoredField stored;
     private long initialSize;
     private byte[] initialDigest = {};
 
-    StateField(String bean, String storedBean, Object target, Field field, Shapes shapes) {
+    StateField(String bean, String storedBean, Object target, Field field, StateGraphs graphs) {
         this.bean = bean;
         this.storedBean = storedBean;
-        this.shapes = shapes;
+        this.graphs = graphs;
         this.target = target;
         this.field = field;
         field.setAccessible(true);
@@ -84,7 +81,7 @@ final class StateField {
 
     /** Makes the stored map in this field part of the state. */
     void bind(RangeMap<?, ?> map, StoredMaps maps) {
-        stored = maps.bind(qualifiedName(), map, keyType(), elementType(), shapes.format());
+        stored = maps.bind(qualifiedName(), map, keyType(), elementType(), graphs.format());
     }
 
     /** Null unless the field holds a stored map. */
@@ -93,23 +90,17 @@ final class StateField {
     }
 
     /**
-     * Captures what fields hold, for a digest. To be called while no command runs.
+     * Captures what the field holds, for a digest. To be called while no command runs.
      *
-     * @return the fields are its roots, in their order
-     * @throws UnwritableStateException if one of them holds what cannot be read back as it is
+     * @throws UnwritableStateException if it holds what cannot be read back as it is
      */
-    static Capture capture(List<StateField> fields) {
-        return capture(fields, Set.of(), true);
+    StateGraphs.Captured captureForDigest() {
+        return capture(List.of(this), Set.of(), graphs.captureForDigest());
     }
 
-    /** For an image, with empty maps in place of the stored maps that stay in their tables. */
-    static Capture capture(List<StateField> fields, Set<StateField> inTables) {
-        return capture(fields, inTables, false);
-    }
-
-    private static Capture capture(List<StateField> fields, Set<StateField> inTables, boolean forDigest) {
-        Capture capture = new Capture(
-                fields.isEmpty() ? Containers.EXACT : fields.get(0).shapes.containers(), forDigest);
+    /** Adds the fields as roots, in their order. Empty maps replace the stored maps that stay in their tables. */
+    static StateGraphs.Captured capture(
+            List<StateField> fields, Set<StateField> inTables, StateGraphs.Captured capture) {
         for (int i = 0; i < fields.size(); i++) {
             Object first = fields.get(i).first();
             if (first != null) {
@@ -142,9 +133,9 @@ final class StateField {
             return;
         }
         try {
-            Capture value = capture(List.of(this));
+            StateGraphs.Captured value = captureForDigest();
             initialSize = value.size();
-            initialDigest = GraphDigest.of(shapes, value);
+            initialDigest = value.digest();
         } catch (UnwritableStateException onlyWithOtherFields) {
             // It refers to a custom container of another field, and is then never taken to be unchanged.
             initialSize = -1;
@@ -191,7 +182,8 @@ final class StateField {
             return Arrays.equals(initialDigest, stored.digest());
         }
         try {
-            return size <= initialSize && Arrays.equals(initialDigest, GraphDigest.of(shapes, capture(List.of(this))));
+            return size <= initialSize
+                    && Arrays.equals(initialDigest, captureForDigest().digest());
         } catch (RuntimeException unhashable) {
             // Writing the snapshot reports the cause, if it matters there.
             return false;
@@ -292,7 +284,7 @@ final class StateField {
     Shape shape() {
         Shape known = shape;
         if (known == null) {
-            known = shapes.of(model, target.getClass());
+            known = graphs.shapeOf(model, target.getClass());
             shape = known;
         }
         return known;

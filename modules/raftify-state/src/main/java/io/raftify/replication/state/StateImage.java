@@ -5,8 +5,7 @@ import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.ValueChecks;
-import io.raftify.replication.graph.Capture;
-import io.raftify.replication.graph.GraphWriter;
+import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.state.ImageFormat.Content;
 import io.raftify.replication.state.ImageFormat.Entry;
 import io.raftify.replication.state.ImageFormat.Section;
@@ -63,7 +62,7 @@ public final class StateImage {
      */
     public StateSnapshot capture() {
         List<Section> sections = sections();
-        return isStreamed() || !state.shapes().mayRefuse()
+        return isStreamed() || !state.graphs().mayRefuse()
                 ? out -> ImageFormat.write(sections, out)
                 : out -> writeWhatCanBeRead(sections, out);
     }
@@ -83,7 +82,8 @@ public final class StateImage {
     private List<Section> sections() {
         List<Section> sections = new ArrayList<>();
         Map<StateField, Content> inTables = tableReferences();
-        Capture graph = StateField.capture(state.fields(), inTables.keySet());
+        StateGraphs.Captured graph = StateField.capture(
+                state.fields(), inTables.keySet(), state.graphs().captureForImage());
         sections.add(new Section(new Entry(SectionType.GRAPH, "", ""), out -> write(graph, out)));
         for (BeanState bean : state.beans()) {
             StreamedPart streamed = bean.streamed();
@@ -159,9 +159,9 @@ public final class StateImage {
         });
     }
 
-    private void write(Capture graph, OutputStream out) throws IOException {
+    private void write(StateGraphs.Captured graph, OutputStream out) throws IOException {
         try {
-            GraphWriter.write(state.shapes(), graph, out, bytes -> state.sizes().note(state.fields(), bytes));
+            graph.writeTo(out, bytes -> state.sizes().note(state.fields(), bytes));
         } catch (UnfitValueException unwritable) {
             throw new UnwritableStateException(unwritable);
         }
@@ -236,7 +236,7 @@ public final class StateImage {
                 state,
                 snapshot,
                 justWritten,
-                !rollback || state.shapes().rollbackKeepsConstants(),
+                !rollback || state.graphs().rollbackKeepsConstants(),
                 tables,
                 entries -> new ImagePlan(entries, state.beans(), own, snapshot.peerTables() != null));
         ImageReader rest = image.plan().isComplete()

@@ -19,7 +19,7 @@ final class GraphCopy {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         try {
             GraphWriter.write(shapes, capture, written);
-            GraphReader.read(shapes, new ByteArrayInputStream(written.toByteArray()), new GraphReader.Roots() {
+            GraphReader.read(shapes, new ByteArrayInputStream(written.toByteArray()), new GraphRoots() {
                 @Override
                 public Shape shape(int root) {
                     return shape;

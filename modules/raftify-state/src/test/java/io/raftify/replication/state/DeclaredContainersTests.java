@@ -3,18 +3,19 @@ package io.raftify.replication.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.graph.GraphReader;
-import io.raftify.replication.graph.GraphWriter;
+import io.raftify.replication.graph.GraphRoots;
 import io.raftify.replication.graph.Shape;
-import io.raftify.replication.graph.Shapes;
+import io.raftify.replication.graph.StateGraphs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,44 +52,47 @@ class DeclaredContainersTests {
     @ValueSource(strings = {"nested", "tree", "concurrent", "pairs", "list", "set"})
     void areAcceptedAndComeBackEqual(String name) throws Exception {
         CborFormat cbor = new CborFormat();
-        Shapes shapes = new Shapes(cbor);
+        StateGraphs graphs = new StateGraphs(cbor);
         Bean from = new Bean();
         from.fill();
         Bean to = new Bean();
-        StateField source = field(from, name, shapes);
-        StateField target = field(to, name, shapes);
+        StateField source = field(from, name, graphs);
+        StateField target = field(to, name, graphs);
 
         if (source.isMap()) {
             assertThat(cbor.problemWith(source.keyType())).isEmpty();
         }
         assertThat(cbor.problemWith(source.elementType())).isEmpty();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
-        GraphWriter.write(shapes, StateField.capture(List.of(source)), written);
-        GraphReader.read(shapes, new ByteArrayInputStream(written.toByteArray()), new GraphReader.Roots() {
-                    @Override
-                    public Shape shape(int root) {
-                        return target.shape();
-                    }
+        StateField.capture(List.of(source), Set.of(), graphs.captureForImage()).writeTo(written, sizes -> {});
+        graphs.read(
+                        new ByteArrayInputStream(written.toByteArray()),
+                        new GraphRoots() {
+                            @Override
+                            public Shape shape(int root) {
+                                return target.shape();
+                            }
 
-                    @Override
-                    public Object start(int root) {
-                        return target.first();
-                    }
+                            @Override
+                            public Object start(int root) {
+                                return target.first();
+                            }
 
-                    @Override
-                    public void read(int root, Object value) {
-                        target.put(value);
-                    }
-                })
+                            @Override
+                            public void read(int root, Object value) {
+                                target.put(value);
+                            }
+                        },
+                        (root, cause) -> new IOException(cause))
                 .run();
 
         assertThat(target.get())
                 .isEqualTo(source.get())
-                .isNotEqualTo(field(new Bean(), name, shapes).get());
+                .isNotEqualTo(field(new Bean(), name, graphs).get());
     }
 
-    private static StateField field(Bean bean, String name, Shapes shapes) throws NoSuchFieldException {
+    private static StateField field(Bean bean, String name, StateGraphs graphs) throws NoSuchFieldException {
         Field field = Bean.class.getDeclaredField(name);
-        return new StateField("bean", "bean", bean, field, shapes);
+        return new StateField("bean", "bean", bean, field, graphs);
     }
 }
