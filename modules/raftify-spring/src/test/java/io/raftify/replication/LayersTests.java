@@ -43,6 +43,7 @@ class LayersTests {
             Set.of("types"),
             Set.of("types.kotlin"),
             Set.of("encoding"),
+            Set.of("encoding.containers"),
             Set.of("encoding.schema"),
             Set.of("encoding.exact"),
             Set.of("encoding.format"),
@@ -109,6 +110,7 @@ class LayersTests {
     @ValueSource(
             strings = {
                 "encoding",
+                "encoding.containers",
                 "encoding.schema",
                 "encoding.exact",
                 "encoding.format",

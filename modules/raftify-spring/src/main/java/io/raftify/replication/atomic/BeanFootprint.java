@@ -3,7 +3,7 @@ package io.raftify.replication.atomic;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.model.ReplicatedBean;
 import java.lang.reflect.Field;
 import java.util.Collection;

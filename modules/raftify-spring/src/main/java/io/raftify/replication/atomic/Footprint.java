@@ -3,7 +3,7 @@ package io.raftify.replication.atomic;
 import io.raftify.replication.StoredIndex;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.bytecode.LibraryCode;
-import io.raftify.replication.graph.AtomicHolder;
+import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;

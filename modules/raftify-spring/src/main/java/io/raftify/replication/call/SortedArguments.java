@@ -4,7 +4,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
-import io.raftify.replication.encoding.Comparators;
+import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.model.BeanCatalog;
 import java.lang.reflect.Field;

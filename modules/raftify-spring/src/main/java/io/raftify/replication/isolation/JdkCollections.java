@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.Comparators;
+import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.graph.Contents;
+import io.raftify.replication.encoding.containers.Contents;
 import java.lang.reflect.Method;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;

@@ -5,7 +5,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.atomic.BeanFootprint;
 import io.raftify.replication.atomic.Footprint;
-import io.raftify.replication.graph.AtomicHolder;
+import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.model.Freshness;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.ResultForm;

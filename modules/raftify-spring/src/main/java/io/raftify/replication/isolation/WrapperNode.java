@@ -1,7 +1,7 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.graph.AtomicHolder;
 import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.util.AbstractMap.SimpleEntry;

@@ -1,8 +1,7 @@
 /**
  * What all packages of serialization share. Outcomes store the names of its exceptions, so those cannot move.
  *
- * <p>Entry points: {@code UnfitValueException} and {@code Redacted} for failures; {@code ContainerKind}, {@code Comparators} and
- * {@code JavaNames} for the types of the JDK.
+ * <p>Entry points: {@code UnfitValueException} and {@code Redacted} for failures; {@code JavaNames} for time zones and currencies.
  */
 @NullMarked
 package io.raftify.replication.encoding;

@@ -1,8 +1,8 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.Comparators;
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.Comparators;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,8 +10,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 
@@ -112,5 +114,14 @@ enum Containers {
                 ? ContainerKind.LINKED_HASH_MAP
                 : container instanceof Set<?> ? ContainerKind.LINKED_HASH_SET : ContainerKind.ARRAY_LIST;
         return ordered.is(shape.raw()) && (exact == null || !ContainerKind.isOrdered(container)) ? ordered : exact;
+    }
+
+    /** Whether the position of an element or a key depends on content that can change. */
+    static boolean isOrderedByMutableContent(Shape shape, Object container) {
+        return !shape.parts().get(0).shape().isValue()
+                && (container instanceof Set<?>
+                        || container instanceof Map<?, ?>
+                        || container instanceof PriorityQueue<?>
+                        || container instanceof PriorityBlockingQueue<?>);
     }
 }

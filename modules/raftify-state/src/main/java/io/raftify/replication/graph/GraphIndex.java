@@ -1,7 +1,7 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.Shape.Kind;

@@ -1,11 +1,13 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.Comparators;
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Conversions;
 import io.raftify.replication.encoding.change.Rewrapping;
+import io.raftify.replication.encoding.containers.AtomicHolder;
+import io.raftify.replication.encoding.containers.Comparators;
+import io.raftify.replication.encoding.containers.ContainerKind;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.format.UnknownFields;
@@ -600,11 +602,11 @@ final class GraphReader {
             if (converting && now.parts().get(0).shape().isValue()) {
                 Contents.requireDistinct(inside, elements);
             }
-            if (Contents.areInOrderOfThemselves(now, inside) && !Comparators.isSorted(inside)) {
+            if (Containers.isOrderedByMutableContent(now, inside) && !Comparators.isSorted(inside)) {
                 // It is not touched before all could be read, so another one is filled to see whether that is possible.
                 keyed.add(new Filling(inside instanceof Map<?, ?> ? new HashMap<>() : new HashSet<>(), elements));
             }
-        } else if (Contents.areInOrderOfThemselves(now, inside)) {
+        } else if (Containers.isOrderedByMutableContent(now, inside)) {
             filling.tryToFill();
             keyed.add(filling);
         } else {

@@ -1,6 +1,6 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.graph.Shape.Kind;
 import org.jspecify.annotations.Nullable;
 

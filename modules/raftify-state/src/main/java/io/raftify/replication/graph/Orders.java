@@ -1,8 +1,8 @@
 package io.raftify.replication.graph;
 
 import io.raftify.internal.FormatFeature;
-import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.SerializedNames;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,7 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;

@@ -3,7 +3,7 @@
  * however many refer to it, and compared between members.
  *
  * <p>Entry points: {@code StateGraphs} for the state, with a {@code Shape} for each of its {@code GraphRoots}; {@code ValueGraphs} for
- * an argument or a result; {@code PlainGraph} for reading without the classes; {@code Contents} and {@code AtomicHolder}.
+ * an argument or a result; {@code PlainGraph} for reading without the classes.
  */
 @NullMarked
 package io.raftify.replication.graph;

@@ -1,11 +1,11 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Conversions;
+import io.raftify.replication.encoding.containers.AtomicHolder;
+import io.raftify.replication.encoding.containers.ContainerKind;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.graph.AtomicHolder;
-import io.raftify.replication.graph.Contents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.ContainerKind;
-import io.raftify.replication.graph.Contents;
+import io.raftify.replication.encoding.containers.ContainerKind;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
 import io.raftify.annotation.Formerly;
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.stored.RangeMap;

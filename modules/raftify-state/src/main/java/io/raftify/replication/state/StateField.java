@@ -1,12 +1,12 @@
 package io.raftify.replication.state;
 
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.AtomicHolder;
+import io.raftify.replication.encoding.containers.ContainerKind;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
-import io.raftify.replication.graph.AtomicHolder;
-import io.raftify.replication.graph.Contents;
 import io.raftify.replication.graph.Shape;
 import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.kotlin.KotlinTypes;

@@ -3,7 +3,7 @@ package io.raftify.replication.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.format.CborFormat;
 import java.math.BigDecimal;
 import java.util.Iterator;

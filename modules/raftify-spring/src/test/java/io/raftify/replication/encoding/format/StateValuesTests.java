@@ -3,7 +3,7 @@ package io.raftify.replication.encoding.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.fuzz.CollidingNames;
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -1,8 +1,8 @@
 package io.raftify.replication.encoding.change;
 
 import io.raftify.replication.bytecode.InitialValue;
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.format.KotlinValues;
 import io.raftify.replication.encoding.format.UnknownFields;

@@ -1,8 +1,8 @@
 package io.raftify.replication.encoding.exact;
 
-import io.raftify.replication.encoding.Comparators;
 import io.raftify.replication.encoding.JacksonTypes;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;

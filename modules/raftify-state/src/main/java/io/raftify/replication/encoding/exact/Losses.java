@@ -1,7 +1,7 @@
 package io.raftify.replication.encoding.exact;
 
-import io.raftify.replication.encoding.Comparators;
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.Comparators;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.FinalFields;

@@ -1,7 +1,7 @@
 package io.raftify.replication.encoding.format;
 
-import io.raftify.replication.encoding.ContainerKind;
 import io.raftify.replication.encoding.JacksonTypes;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;

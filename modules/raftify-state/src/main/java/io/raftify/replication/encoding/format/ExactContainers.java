@@ -1,6 +1,6 @@
 package io.raftify.replication.encoding.format;
 
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

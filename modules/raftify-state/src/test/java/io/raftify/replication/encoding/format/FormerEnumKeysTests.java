@@ -2,7 +2,7 @@ package io.raftify.replication.encoding.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.ContainerKind;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import java.time.DayOfWeek;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.encoding.containers;
 
 import io.raftify.replication.types.ClassModel;
 import java.util.Collection;

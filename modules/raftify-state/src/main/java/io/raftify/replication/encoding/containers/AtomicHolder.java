@@ -1,4 +1,4 @@
-package io.raftify.replication.graph;
+package io.raftify.replication.encoding.containers;
 
 import io.raftify.replication.encoding.UnfitValueException;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,4 +1,4 @@
-package io.raftify.replication.graph;
+package io.raftify.replication.encoding.containers;
 
 import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Array;
@@ -7,14 +7,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** What is in collections, maps, holders and arrays, as an array. In that of a map keys and values alternate. */
@@ -92,7 +90,7 @@ public final class Contents {
     }
 
     /** How long the array of them is. */
-    static int size(Object container) {
+    public static int size(Object container) {
         if (container instanceof Map<?, ?> map) {
             return 2 * map.size();
         }
@@ -100,14 +98,5 @@ public final class Contents {
             return collection.size();
         }
         return container.getClass().isArray() ? Array.getLength(container) : 1;
-    }
-
-    /** Whether the container puts an element, or a key, where its content says, and that may change. */
-    static boolean areInOrderOfThemselves(Shape shape, Object container) {
-        return !shape.parts().get(0).shape().isValue()
-                && (container instanceof Set<?>
-                        || container instanceof Map<?, ?>
-                        || container instanceof PriorityQueue<?>
-                        || container instanceof PriorityBlockingQueue<?>);
     }
 }

@@ -1,5 +1,6 @@
-package io.raftify.replication.encoding;
+package io.raftify.replication.encoding.containers;
 
+import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.types.ClassModel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
