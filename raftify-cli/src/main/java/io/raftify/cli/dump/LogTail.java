@@ -13,8 +13,8 @@ import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.codec.CallPayload;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
+import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.storage.StoreReader;
 import java.io.IOException;
@@ -108,7 +108,7 @@ final class LogTail {
         byte[] payload = envelope.getPayload().toByteArray();
         try {
             if (envelope.getCodec().equals(CborCommandCodec.ID)) {
-                line.with("arguments", PlainValues.read(payload, SchemaType.UNKNOWN));
+                line.with("arguments", PlainGraph.readTree(payload, SchemaType.UNKNOWN));
                 return CallPayload.mayHaveGraphs(payload) && CallPayload.hasGraphs(new CborFormat(), payload)
                         ? line.with("bytes", payload)
                         : line;

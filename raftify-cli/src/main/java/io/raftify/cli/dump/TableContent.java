@@ -1,7 +1,7 @@
 package io.raftify.cli.dump;
 
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
+import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.stored.PlainMap;
 import io.raftify.replication.timers.PlainTimers;
 import java.io.IOException;
@@ -32,7 +32,7 @@ interface TableContent {
 
         @Override
         public Line row(byte[] key, byte[] value) {
-            return line("entry").with("key", key(key)).with("value", PlainValues.read(value, values));
+            return line("entry").with("key", key(key)).with("value", PlainGraph.readTree(value, values));
         }
     }
 
@@ -88,7 +88,7 @@ interface TableContent {
 
         @Override
         public Line row(byte[] key, byte[] value) {
-            return line("entry").with("key", key(key)).with("value", PlainValues.read(value, SchemaType.UNKNOWN));
+            return line("entry").with("key", key(key)).with("value", PlainGraph.readTree(value, SchemaType.UNKNOWN));
         }
     }
 }

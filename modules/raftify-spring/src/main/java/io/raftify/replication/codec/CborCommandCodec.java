@@ -14,9 +14,7 @@ import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.exact.ValueChecksum;
 import io.raftify.replication.encoding.exact.Waiver;
-import io.raftify.replication.encoding.format.ArgumentBounds;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.StableSets;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.graph.ValueGraphs;
 import io.raftify.replication.types.TypeFold;
@@ -30,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +64,11 @@ public final class CborCommandCodec implements CommandCodec {
     private final ValueGraphs argumentGraphs;
     private final ValueGraphs resultGraphs;
     private final Supplier<CborFormat> inWrittenOrder;
-    private final Supplier<CborFormat> withStableSets;
 
     /** Built once per type: finding writer and reader costs more than using them. */
     private final Map<Type, Values> values = new ConcurrentHashMap<>();
 
-    private final Map<Type, ObjectWriter> stableWriters = new ConcurrentHashMap<>();
+    private final Map<Type, Function<@Nullable Object, byte[]>> stableWriters = new ConcurrentHashMap<>();
 
     private final Map<Type, Defaults> defaults = new ConcurrentHashMap<>();
 
@@ -81,7 +79,6 @@ public final class CborCommandCodec implements CommandCodec {
         this.bounded = format.forArguments();
         this.strict = format.withoutCoercions();
         this.inWrittenOrder = SingletonSupplier.of(format::inWrittenOrder);
-        this.withStableSets = SingletonSupplier.of(format::withStableSets);
     }
 
     @Override
@@ -113,7 +110,7 @@ public final class CborCommandCodec implements CommandCodec {
         method.argumentTypes().forEach(type -> prepare(type, argumentGraphs));
         prepare(method.resultType(), resultGraphs);
         ValueType result = ValueType.of(method.resultType());
-        if (StableSets.mayApplyTo(result) && !result.isLarge()) {
+        if (CborFormat.mayHoldSets(result) && !result.isLarge()) {
             var unusedWriter = stableWriter(method.resultType());
         }
     }
@@ -152,7 +149,7 @@ public final class CborCommandCodec implements CommandCodec {
             onFailure.accept(argument);
             throw new IllegalArgumentException(
                     "Argument " + (argument + 1) + " of " + method + " cannot be encoded: more than "
-                            + ArgumentBounds.LEVELS + " records and collections are within each other",
+                            + CborFormat.MAX_ARGUMENT_DEPTH + " records and collections are within each other",
                     tooDeep);
         } catch (JacksonException failure) {
             onFailure.accept(argument);
@@ -325,7 +322,7 @@ public final class CborCommandCodec implements CommandCodec {
     }
 
     /**
-     * The payload of a command's result, with {@linkplain StableSets sets in an order} that all members share. Call this after
+     * The payload of a command's result, with {@linkplain CborFormat#stableWriter sets in an order} that all members share. Call this after
      * {@link #checkResult}, which compares the elements of the result with those of its payload one by one.
      */
     public byte[] inStableOrder(ReplicatedMethod method, @Nullable Object result, byte[] payload) {
@@ -333,13 +330,14 @@ public final class CborCommandCodec implements CommandCodec {
             return payload;
         }
         Values type = values(method.resultType());
-        return StableSets.mayApplyTo(type.model()) && type.hasTree(result)
-                ? StableSets.write(stableWriter(method.resultType()), result)
+        return CborFormat.mayHoldSets(type.model()) && type.hasTree(result)
+                ? stableWriter(method.resultType()).apply(result)
                 : payload;
     }
 
-    private ObjectWriter stableWriter(Type type) {
-        return stableWriters.computeIfAbsent(type, each -> withStableSets.get().writer(ResolvableType.forType(each)));
+    private Function<@Nullable Object, byte[]> stableWriter(Type type) {
+        return stableWriters.computeIfAbsent(
+                type, each -> format.stableWriter(ResolvableType.forType(each), /* tagsConstants= */ false));
     }
 
     /** For a result that {@link #encodeResult} rejects, and whose payload is then {@link #noTree}; null if no graph holds it either. */

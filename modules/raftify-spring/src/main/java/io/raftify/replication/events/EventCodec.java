@@ -6,7 +6,6 @@ import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.change.TypeChanges;
-import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -113,7 +112,7 @@ final class EventCodec {
             });
             long form = WrittenForms.hash(WrittenForms.words(raw));
             return new Binding(
-                    ConstantTags.tagging(format.writer(type)), format.reader(type), form, new Defaults(type));
+                    CborFormat.taggingConstants(format.writer(type)), format.reader(type), form, new Defaults(type));
         });
     }
 

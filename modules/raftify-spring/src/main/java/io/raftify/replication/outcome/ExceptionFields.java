@@ -4,12 +4,10 @@ import com.google.protobuf.ByteString;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.change.Conversions;
 import io.raftify.replication.encoding.change.Defaults;
-import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.StableSets;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
@@ -27,14 +25,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 import sun.reflect.ReflectionFactory;
-import tools.jackson.databind.ObjectWriter;
 
 /**
  * What exceptions have of their own, beside what every {@link Throwable} has: the fields of their classes. They are written when
@@ -47,7 +42,6 @@ public final class ExceptionFields {
 
     private static final CborFormat FORMAT = new CborFormat();
     private static final CborFormat WITHOUT_FINAL_FIELDS = FORMAT.withoutFinalFields();
-    private static final Supplier<CborFormat> WITH_STABLE_SETS = SingletonSupplier.of(FORMAT::withStableSets);
     private static final Conversions CONVERSIONS = new Conversions(FORMAT);
 
     /** All members must keep the same outcome, and no format level tells whether each of them serializes these types. */
@@ -166,12 +160,11 @@ public final class ExceptionFields {
                 StandIn<?, ?> standIn = standIn(field);
                 Object held = field.get(thrown);
                 Object given = standIn == null || held == null ? held : standIn.replace(held);
-                byte[] value = (exact ? ConstantTags.tagging(FORMAT.writer(type)) : FORMAT.writer(type))
+                byte[] value = (exact ? CborFormat.taggingConstants(FORMAT.writer(type)) : FORMAT.writer(type))
                         .writeValueAsBytes(given);
                 ValueChecks.requireRoundTrip(given, FORMAT.reader(type), value, exact);
-                if (StableSets.mayApplyTo(ValueType.of(type))) {
-                    ObjectWriter stable = WITH_STABLE_SETS.get().writer(type);
-                    value = StableSets.write(exact ? ConstantTags.tagging(stable) : stable, given);
+                if (CborFormat.mayHoldSets(ValueType.of(type))) {
+                    value = FORMAT.stableWriter(type, exact).apply(given);
                 }
                 size += value.length;
                 written.put(field.getName(), ByteString.copyFrom(value));

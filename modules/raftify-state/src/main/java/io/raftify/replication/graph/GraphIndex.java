@@ -2,7 +2,6 @@ package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.containers.ContainerKind;
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.Shape.Kind;
 import java.io.InputStream;

@@ -1,16 +1,17 @@
 package io.raftify.replication.graph;
 
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.GraphIndex.Content;
 import io.raftify.replication.graph.GraphIndex.Form;
 import io.raftify.replication.graph.Shape.Kind;
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -20,9 +21,9 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads a graph without the application's classes, and without holding its content in the heap.
+ * Reads a graph or a tree without the application's classes. It does not hold the content of a graph in the heap.
  *
- * <p>It yields {@linkplain PlainValues plain values}, in which a {@link Supplier} stands for a value and an {@link Iterator} for a
+ * <p>A graph yields the same values as a tree, in which a {@link Supplier} stands for a value and an {@link Iterator} for a
  * list. The receiver must consume them depth-first, before it returns. A shared object has an {@code $id} where it first occurs, and
  * is a {@code $ref} elsewhere.
  */
@@ -63,6 +64,39 @@ public final class PlainGraph {
     public PlainGraph(LongFunction<InputStream> graph) {
         this.graph = graph;
         this.index = new GraphIndex(graph);
+    }
+
+    /** Reads a value that is a tree, such as an argument or a row, into maps, lists, strings, numbers, booleans and byte arrays. */
+    public static @Nullable Object readTree(byte[] cbor, SchemaType type) {
+        return PlainValues.read(cbor, type);
+    }
+
+    /** Reads a root that is stored as one tree. */
+    public static void readTree(InputStream content, SchemaType type, Visitor visitor) {
+        try (JsonParser parser = PlainValues.parser(content)) {
+            parser.nextToken();
+            visitor.value(PlainValues.read(parser, type));
+        }
+    }
+
+    /** Reads a container that is stored as an array of trees. The keys and values of a map alternate. */
+    public static void readTrees(InputStream content, SchemaType type, Visitor visitor) {
+        int width = type.isMap() ? 2 : 1;
+        List<@Nullable Object> places = new ArrayList<>();
+        try (JsonParser parser = PlainValues.parser(content)) {
+            parser.nextToken();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                places.add(PlainValues.read(parser, type.argument(places.size() % width)));
+            }
+        }
+        visitor.container(type.isMap(), places.size() / width, null);
+        for (int at = 0; at < places.size(); at += width) {
+            if (type.isMap()) {
+                visitor.entry(places.get(at), places.get(at + 1));
+            } else {
+                visitor.element(places.get(at));
+            }
+        }
     }
 
     /** The number of roots that can be read, which are fewer than the fields if the graph is malformed. */

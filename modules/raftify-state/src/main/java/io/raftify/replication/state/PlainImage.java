@@ -1,6 +1,5 @@
 package io.raftify.replication.state;
 
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.graph.PlainGraph;
 import io.raftify.replication.state.ImageFormat.ContentStream;
@@ -10,12 +9,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 
 /** Takes an image apart, for a reader that lacks the application's classes. */
 public final class PlainImage {
@@ -98,32 +93,11 @@ public final class PlainImage {
             visitor.value(null);
             return;
         }
-        if (letter != 'V') {
+        if (letter == 'V') {
+            PlainGraph.readTree(content, type, visitor);
+        } else {
             content.skipNBytes(1); // the kind of container
-        }
-        try (JsonParser parser = PlainValues.parser(content)) {
-            parser.nextToken();
-            if (letter == 'V') {
-                visitor.value(PlainValues.read(parser, type));
-            } else {
-                readFormerContainer(parser, type, visitor);
-            }
-        }
-    }
-
-    private static void readFormerContainer(JsonParser parser, SchemaType type, PlainGraph.Visitor visitor) {
-        int width = type.isMap() ? 2 : 1;
-        List<@Nullable Object> places = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            places.add(PlainValues.read(parser, type.argument(places.size() % width)));
-        }
-        visitor.container(type.isMap(), places.size() / width, null);
-        for (int at = 0; at < places.size(); at += width) {
-            if (type.isMap()) {
-                visitor.entry(places.get(at), places.get(at + 1));
-            } else {
-                visitor.element(places.get(at));
-            }
+            PlainGraph.readTrees(content, type, visitor);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.replication.stored;
 
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.stored.keys.KeyInput;
 import io.raftify.replication.stored.keys.KeyNames;
 import io.raftify.replication.stored.keys.Keys;
@@ -73,7 +72,7 @@ public final class PlainMap {
         return rows.totals.equals(reference.totals());
     }
 
-    /** Decodes a key into {@linkplain PlainValues plain values}, with the names of its components. */
+    /** Decodes a key into maps and scalars, with the names of its components. */
     public @Nullable Object key(byte[] key) {
         KeyInput in = new KeyInput(key);
         return read(in.read(), in, reference.keyNames());

@@ -10,7 +10,6 @@ import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.RepeatedReader;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.stored.keys.KeyType;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ final class RowFormat {
     private final KeyType keys;
     private final ObjectWriter writer;
     private final ObjectReader reader;
-    private final RepeatedReader values;
+    private final Function<byte[], Object> values;
     private final long fingerprint;
     private final boolean needsCopies;
     private final boolean hasConstants;
@@ -87,7 +87,7 @@ final class RowFormat {
         reader = cbor.reader(valueType);
         hasLookups = HAS_LOOKUPS.apply(ValueType.of(valueType));
         hasConstants = HAS_CONSTANTS.apply(ValueType.of(valueType));
-        values = new RepeatedReader(cbor, valueType);
+        values = cbor.repeatedReader(valueType);
         // Another Jackson or constructor may give other bytes for the same entry, which would look like divergence.
         Version jackson = cbor.mapper().version();
         fingerprint = WrittenForms.hash(describe(keyType) + describe(valueType) + jackson.getMajorVersion() + "."
@@ -224,7 +224,7 @@ final class RowFormat {
                     "A stored " + valueType
                             + " holds a constant, and comes back with a copy that does not equal it. Run 'raftify upgrade', or give the constant's class an equals method.");
         }
-        return mayTagConstants ? ConstantTags.tagging(writer).writeValueAsBytes(value) : plain;
+        return mayTagConstants ? CborFormat.taggingConstants(writer).writeValueAsBytes(value) : plain;
     }
 
     private boolean losesConstant(Object value, byte[] plain) {
@@ -237,7 +237,7 @@ final class RowFormat {
 
     Object decode(byte[] value) {
         try {
-            Object read = values.read(value);
+            Object read = values.apply(value);
             if (hasConstants) {
                 reportCopiedConstants(read);
             }

@@ -3,7 +3,6 @@ package io.raftify.replication.graph;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.encoding.format.CborFormat;
-import io.raftify.replication.encoding.format.PlainValues;
 import io.raftify.replication.encoding.schema.SchemaType;
 import io.raftify.replication.encoding.schema.StateSchema;
 import java.io.ByteArrayInputStream;

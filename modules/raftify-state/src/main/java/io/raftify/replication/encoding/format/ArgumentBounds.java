@@ -16,7 +16,7 @@ import tools.jackson.databind.module.SimpleModule;
  *
  * <p>Texts, collections and arrays are bounded by the size of the command.
  */
-public final class ArgumentBounds {
+final class ArgumentBounds {
 
     /** How many records, collections and maps may be within each other. */
     public static final int LEVELS = 100;

@@ -3,6 +3,7 @@ package io.raftify.replication.encoding.format;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.exact.Locales;
 import io.raftify.replication.encoding.exact.RecordChecks;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
@@ -48,6 +50,9 @@ public final class CborFormat {
     /** Deep enough for any data, shallow enough to fail before the stack does. */
     private static final int MAX_DEPTH = 500;
 
+    /** How deeply {@link #forArguments()} lets records, collections and maps nest. */
+    public static final int MAX_ARGUMENT_DEPTH = ArgumentBounds.LEVELS;
+
     private static final StreamReadConstraints FROM_OUTSIDE = StreamReadConstraints.builder()
             .maxNestingDepth(MAX_DEPTH)
             .maxStringLength(Integer.MAX_VALUE)
@@ -70,6 +75,7 @@ public final class CborFormat {
     private final SingletonSupplier<CBORMapper> trees;
 
     private final EncodableTypes types;
+    private final SingletonSupplier<CborFormat> stableSets = SingletonSupplier.of(this::withStableSets);
 
     public CborFormat() {
         this(createMapper(FROM_OUTSIDE, MAX_DEPTH));
@@ -150,7 +156,7 @@ public final class CborFormat {
     }
 
     /** For {@link StableSets#write}. */
-    public CborFormat withStableSets() {
+    private CborFormat withStableSets() {
         return new CborFormat(mapper.rebuild()
                 .addModule(new SimpleModule("raftify-stable-sets").setSerializerModifier(StableSets.modifier()))
                 .build());
@@ -210,6 +216,28 @@ public final class CborFormat {
 
     public ObjectReader reader(ResolvableType type) {
         return mapper.readerFor(types.javaType(type));
+    }
+
+    /** Makes a writer tag the constants that no copy would equal, so that a reader restores their identity. */
+    public static ObjectWriter taggingConstants(ObjectWriter writer) {
+        return ConstantTags.tagging(writer);
+    }
+
+    /** Whether a value of this type can hold a set, so that a {@link #stableWriter} may write other bytes than a plain one. */
+    public static boolean mayHoldSets(ValueType type) {
+        return StableOrder.mayApplyTo(type);
+    }
+
+    /** Writes a set whose order depends on the JVM in an order that all members share. */
+    public Function<@Nullable Object, byte[]> stableWriter(ResolvableType type, boolean tagsConstants) {
+        ObjectWriter plain = stableSets.obtain().writer(type);
+        ObjectWriter writer = tagsConstants ? taggingConstants(plain) : plain;
+        return value -> StableSets.write(writer, value);
+    }
+
+    /** Reads many small values with less memory than a {@link #reader}. It reads a value twice if that value fails. */
+    public Function<byte[], Object> repeatedReader(ResolvableType type) {
+        return new RepeatedReader(reader(type))::read;
     }
 
     /**

@@ -3,18 +3,15 @@ package io.raftify.replication.encoding.format;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
 
 /**
  * Deserializes many values of one type. It reuses a parser, which takes more memory than a small value does. Thread-safe and
- * reentrant. Internal to raftify.
- *
- * @since 0.1.0
+ * reentrant.
  */
 @NullMarked
-public final class RepeatedReader {
+final class RepeatedReader {
 
     /** Limits what an idle parser retains, and the cost of its {@link NameSequences}. */
     private static final int MAX_SMALL_BYTES = 1024;
@@ -22,12 +19,12 @@ public final class RepeatedReader {
     private final ObjectReader reader;
     private final AtomicReference<@Nullable AnyTextParser> idle = new AtomicReference<>();
 
-    public RepeatedReader(CborFormat format, ResolvableType type) {
-        reader = format.reader(type);
+    RepeatedReader(ObjectReader reader) {
+        this.reader = reader;
     }
 
     /** As {@link ObjectReader#readValue(byte[])}, except that a value that fails is read twice. */
-    public Object read(byte[] bytes) {
+    Object read(byte[] bytes) {
         if (bytes.length > MAX_SMALL_BYTES) {
             return reader.readValue(bytes);
         }

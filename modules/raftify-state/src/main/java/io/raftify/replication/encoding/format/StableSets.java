@@ -2,7 +2,6 @@ package io.raftify.replication.encoding.format;
 
 import io.raftify.replication.hash.TreeHash;
 import io.raftify.replication.types.Converter;
-import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,20 +24,13 @@ import tools.jackson.databind.type.CollectionType;
 /**
  * Writes the sets whose order {@linkplain StableOrder depends on the JVM} in a fixed order, so that all members have the same outcome.
  * Elements without a natural order are sorted by their {@link TreeHash}, which a new nullable field does not change.
- *
- * @since 0.1.0
  */
-public final class StableSets {
+final class StableSets {
 
     private StableSets() {}
 
-    /** Whether a value of this type can have a set in it. */
-    public static boolean mayApplyTo(ValueType type) {
-        return StableOrder.mayApplyTo(type);
-    }
-
-    /** Serializes a value with a writer of {@link CborFormat#withStableSets}. */
-    public static byte[] write(ObjectWriter writer, @Nullable Object value) {
+    /** Serializes a value with a writer whose mapper has the {@link #modifier}. */
+    static byte[] write(ObjectWriter writer, @Nullable Object value) {
         Output out = new Output();
         writer.withAttribute(Output.class, out).writeValue(out, value);
         return out.toByteArray();

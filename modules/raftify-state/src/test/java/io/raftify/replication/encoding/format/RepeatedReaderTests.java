@@ -75,7 +75,7 @@ class RepeatedReaderTests {
         System.out.println("Seed: " + seed);
         Random random = new Random(seed);
         ObjectReader fresh = CBOR.reader(forClass(Order.class));
-        RepeatedReader repeated = new RepeatedReader(CBOR, forClass(Order.class));
+        RepeatedReader repeated = new RepeatedReader(CBOR.reader(forClass(Order.class)));
         List<String> outcomes = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
             byte[] intact = encode(order(random));
@@ -96,7 +96,7 @@ class RepeatedReaderTests {
 
     @Test
     void reportsAConstructorsExceptionAndPassesOnItsError() {
-        RepeatedReader lines = new RepeatedReader(CBOR, forClass(Line.class));
+        RepeatedReader lines = new RepeatedReader(CBOR.reader(forClass(Line.class)));
         assertThatThrownBy(() -> lines.read(CBOR.mapper().writeValueAsBytes(Map.of("sku", "a", "count", -1))))
                 .isInstanceOf(ValueInstantiationException.class)
                 .cause()
@@ -110,7 +110,7 @@ class RepeatedReaderTests {
 
     @Test
     void reusesTheNamesOfThePreviousValue() {
-        RepeatedReader orders = new RepeatedReader(CBOR, forClass(Order.class));
+        RepeatedReader orders = new RepeatedReader(CBOR.reader(forClass(Order.class)));
         byte[] bytes = encode(new Order(1, null, BigDecimal.TEN, List.of(), Map.of("name", new Line("a", 1))));
         String first = ((Order) orders.read(bytes)).named().keySet().iterator().next();
         assertThat(((Order) orders.read(bytes)).named().keySet().iterator().next())
@@ -118,7 +118,7 @@ class RepeatedReaderTests {
     }
 
     record Inner(int depth) {
-        static final RepeatedReader READER = new RepeatedReader(CBOR, forClass(Outer.class));
+        static final RepeatedReader READER = new RepeatedReader(CBOR.reader(forClass(Outer.class)));
 
         Inner {
             if (depth > 0) {

@@ -29,7 +29,7 @@ import org.springframework.core.ResolvableType;
 class StableSetsTests {
 
     private static final CborFormat FORMAT = new CborFormat();
-    private static final CborFormat STABLE = FORMAT.withStableSets();
+
     private static final List<String> NAMES = List.of("pear", "fig", "apple", "plum", "kiwi", "lime");
 
     record Names(Set<String> all) {}
@@ -151,7 +151,7 @@ class StableSetsTests {
     }
 
     private static byte[] stable(Object value) {
-        return StableSets.write(STABLE.writer(ResolvableType.forInstance(value)), value);
+        return FORMAT.stableWriter(ResolvableType.forInstance(value), false).apply(value);
     }
 
     private static byte[] plain(Object value) {

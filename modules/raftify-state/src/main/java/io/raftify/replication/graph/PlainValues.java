@@ -1,6 +1,7 @@
-package io.raftify.replication.encoding.format;
+package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.schema.SchemaType;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,18 +19,18 @@ import tools.jackson.core.JsonToken;
  * Deserializes values without their classes, into maps with string keys, lists, strings, numbers, booleans and byte arrays. Malformed
  * input throws a {@link RuntimeException}.
  */
-public final class PlainValues {
+final class PlainValues {
 
     private static final CborFormat FORMAT = new CborFormat().forState();
     private static final int UUID_BYTES = 16;
 
     private PlainValues() {}
 
-    public static JsonParser parser(InputStream in) {
+    static JsonParser parser(InputStream in) {
         return FORMAT.mapper().createParser(in);
     }
 
-    public static @Nullable Object read(byte[] cbor, SchemaType type) {
+    static @Nullable Object read(byte[] cbor, SchemaType type) {
         try (JsonParser in = FORMAT.mapper().createParser(cbor)) {
             in.nextToken();
             return read(in, type);
@@ -37,7 +38,7 @@ public final class PlainValues {
     }
 
     /** Reads the value that starts at the parser's current token. */
-    public static @Nullable Object read(JsonParser in, SchemaType declared) {
+    static @Nullable Object read(JsonParser in, SchemaType declared) {
         SchemaType type = declared;
         while (type.is(Optional.class)) {
             type = type.argument(0);
@@ -64,7 +65,7 @@ public final class PlainValues {
         };
     }
 
-    /** Reads the form of {@link SealedValues}. */
+    /** Reads a subtype, which is an array of its tag and its content. */
     private static @Nullable Object readSubtype(JsonParser in, SchemaType sealed) {
         in.nextToken();
         String tag = in.getString();
@@ -77,7 +78,7 @@ public final class PlainValues {
     }
 
     /** Adds the name of its subtype to a plain value, unless it was stored without one. */
-    public static @Nullable Object withSubtype(String tag, @Nullable Object value) {
+    static @Nullable Object withSubtype(String tag, @Nullable Object value) {
         if (tag.isEmpty()) {
             return value;
         }
