@@ -5,7 +5,6 @@ import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
@@ -70,7 +69,7 @@ public final class CborCommandCodec implements CommandCodec {
 
     private final Map<Type, Function<@Nullable Object, byte[]>> stableWriters = new ConcurrentHashMap<>();
 
-    private final Map<Type, Defaults> defaults = new ConcurrentHashMap<>();
+    private final Map<Type, TypeChanges> changes = new ConcurrentHashMap<>();
 
     public CborCommandCodec(CborFormat format) {
         this.format = format;
@@ -491,9 +490,8 @@ public final class CborCommandCodec implements CommandCodec {
         }
         checkTags("The result", method, payload);
         try {
-            ResolvableType declared = ResolvableType.forType(type);
-            return TypeChanges.readWhole(
-                    strict, payload, form, declared, defaults.computeIfAbsent(type, each -> new Defaults(declared)));
+            return changes.computeIfAbsent(type, each -> new TypeChanges(strict, ResolvableType.forType(each)))
+                    .readWhole(payload, form);
         } catch (RuntimeException failure) {
             throw new IllegalArgumentException(
                     "The result of " + method + " cannot be decoded: " + reason(failure), failure);

@@ -4,7 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.change.Defaults;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.LossReason;
@@ -33,7 +32,7 @@ final class EventCodec {
     private static final Logger log = LoggerFactory.getLogger(EventCodec.class);
     private static final int MAX_WARNINGS = 1_000;
 
-    private record Binding(ObjectWriter writer, ObjectReader reader, long form, Defaults defaults) {}
+    private record Binding(ObjectWriter writer, ObjectReader reader, long form, TypeChanges changes) {}
 
     private final CborFormat format = new CborFormat().withoutCoercions();
     private final Map<Class<?>, Binding> bindings = new HashMap<>();
@@ -96,8 +95,7 @@ final class EventCodec {
             CborFormat.check(cbor);
             return event.getForm() == binding.form()
                     ? binding.reader().readValue(cbor)
-                    : TypeChanges.readWhole(
-                            format, cbor, event.getForm(), ResolvableType.forClass(type), binding.defaults());
+                    : binding.changes().readWhole(cbor, event.getForm());
         } catch (Throwable failure) {
             report(event.getType(), "deserialized", failure, "Deploy the members' version of the class.");
             return null;
@@ -112,7 +110,10 @@ final class EventCodec {
             });
             long form = WrittenForms.hash(WrittenForms.words(raw));
             return new Binding(
-                    CborFormat.taggingConstants(format.writer(type)), format.reader(type), form, new Defaults(type));
+                    CborFormat.taggingConstants(format.writer(type)),
+                    format.reader(type),
+                    form,
+                    new TypeChanges(format, type));
         });
     }
 

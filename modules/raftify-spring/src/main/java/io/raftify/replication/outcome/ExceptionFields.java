@@ -3,7 +3,7 @@ package io.raftify.replication.outcome;
 import com.google.protobuf.ByteString;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.change.Conversions;
-import io.raftify.replication.encoding.change.Defaults;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -28,7 +28,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
-import org.springframework.util.ReflectionUtils;
 import sun.reflect.ReflectionFactory;
 
 /**
@@ -245,33 +244,7 @@ public final class ExceptionFields {
         if (written.isEmpty() || !own.fields().keySet().containsAll(written)) {
             return false;
         }
-        Class<?> type = into.getClass();
-        List<Field> fields = List.copyOf(own.fields().values());
-        @Nullable Object[] values = new Object[fields.size()];
-        try {
-            for (int i = 0; i < values.length; i++) {
-                Field field = fields.get(i);
-                values[i] = written.contains(field.getName()) ? field.get(into) : Defaults.MISSING;
-                if (values[i] == Defaults.MISSING
-                        && (!KotlinTypes.isKotlin(field.getDeclaringClass())
-                                || (field.getType().isPrimitive() && !Defaults.hasKotlinDefault(type, field)))) {
-                    return false;
-                }
-            }
-            Defaults.complete(type, fields, values);
-            for (int i = 0; i < values.length; i++) {
-                Field field = fields.get(i);
-                field.set(
-                        into,
-                        values[i] != Defaults.MISSING
-                                ? values[i]
-                                : field.get(ReflectionUtils.accessibleConstructor(type)
-                                        .newInstance()));
-            }
-            return true;
-        } catch (ReflectiveOperationException | RuntimeException noUsableDefault) {
-            return false;
-        }
+        return TypeChanges.setKotlinDefaults(into, List.copyOf(own.fields().values()), written);
     }
 
     private static @Nullable Exception singleton(Class<? extends Exception> type) {

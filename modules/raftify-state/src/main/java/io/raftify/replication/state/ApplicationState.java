@@ -1,7 +1,7 @@
 package io.raftify.replication.state;
 
 import io.raftify.node.StoredSnapshot;
-import io.raftify.replication.encoding.change.Defaults;
+import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.graph.StateGraphs;
@@ -148,7 +148,7 @@ public final class ApplicationState {
         initial = packed(image.written().toByteArray());
         List<ValueType> types = types();
         typeNotes = Stream.concat(
-                        Defaults.replacedValues(types).stream().map(ImageFormat.Entry.REPLACED::concat),
+                        TypeChanges.replacedValues(types).stream().map(ImageFormat.Entry.REPLACED::concat),
                         Stream.of(StateSchema.classesOf(types))
                                 .filter(classes -> !classes.isEmpty())
                                 .map(ImageFormat.Entry.CLASSES::concat))

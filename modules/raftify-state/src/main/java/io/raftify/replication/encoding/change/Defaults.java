@@ -21,17 +21,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the fields within a type that get a default if stored data lacks them.
- *
- * @since 0.1.0
  */
 @NullMarked
-public final class Defaults {
-
-    /** Stands for a value that was not stored. */
-    public static final Object MISSING = MissingProperties.MISSING;
+final class Defaults {
 
     private static final ClassValue<List<String>> REPLACED = new ClassValue<>() {
         @Override
@@ -46,12 +42,12 @@ public final class Defaults {
     private final Map<List<Object>, Boolean> kotlinDefaults = new ConcurrentHashMap<>();
 
     /** For a type that is serialized as a tree. */
-    public Defaults(ResolvableType root) {
+    Defaults(ResolvableType root) {
         this.root = ValueType.of(root);
     }
 
-    /** The empty values in state of these types that would come back as a default, as {@link UnknownFields} names them. */
-    public static Set<String> replacedValues(List<ValueType> types) {
+    /** See {@link TypeChanges#replacedValues}. */
+    static Set<String> replacedValues(List<ValueType> types) {
         return ValueType.reach(types, ValueType::partTypes)
                 .filter(Defaults::hasFields)
                 .flatMap(type -> REPLACED.get(type.raw()).stream())
@@ -78,7 +74,7 @@ public final class Defaults {
     }
 
     /** Whether the field has a Kotlin default in each class that is serialized with exactly these fields. */
-    public boolean hasKotlinDefault(Collection<String> siblings, String name) {
+    boolean hasKotlinDefault(Collection<String> siblings, String name) {
         Set<String> names = Set.copyOf(siblings);
         return kotlinDefaults.computeIfAbsent(List.of(names, name), key -> findKotlinDefault(names, name));
     }
@@ -102,13 +98,38 @@ public final class Defaults {
         return !found.isEmpty() && !found.contains(false);
     }
 
-    /** Replaces the {@link #MISSING} values of an existing object's Kotlin properties. See {@link MissingProperties#complete}. */
-    public static void complete(Class<?> type, List<Field> fields, @Nullable Object[] values) {
-        new MissingProperties(type, fields, false).complete(values);
+    /** See {@link TypeChanges#setKotlinDefaults}. */
+    static boolean setKotlinDefaults(Object into, List<Field> fields, Set<String> written) {
+        Class<?> type = into.getClass();
+        @Nullable Object[] values = new Object[fields.size()];
+        try {
+            for (int i = 0; i < values.length; i++) {
+                Field field = fields.get(i);
+                values[i] = written.contains(field.getName()) ? field.get(into) : MissingProperties.MISSING;
+                if (values[i] == MissingProperties.MISSING
+                        && (!KotlinTypes.isKotlin(field.getDeclaringClass())
+                                || (field.getType().isPrimitive() && !hasKotlinDefault(type, field)))) {
+                    return false;
+                }
+            }
+            new MissingProperties(type, fields, false).complete(values);
+            for (int i = 0; i < values.length; i++) {
+                Field field = fields.get(i);
+                field.set(
+                        into,
+                        values[i] != MissingProperties.MISSING
+                                ? values[i]
+                                : field.get(ReflectionUtils.accessibleConstructor(type)
+                                        .newInstance()));
+            }
+            return true;
+        } catch (ReflectiveOperationException | RuntimeException noUsableDefault) {
+            return false;
+        }
     }
 
     /** False for a constructor parameter without a default, although a primitive one can be restored as zero. */
-    public static boolean hasKotlinDefault(Class<?> type, Field field) {
+    private static boolean hasKotlinDefault(Class<?> type, Field field) {
         return KotlinDetector.isKotlinReflectPresent()
                 && KotlinTypes.isKotlin(field.getDeclaringClass())
                 && !KotlinInitializer.of(type, field).isRequired();

@@ -13,7 +13,7 @@ import org.springframework.core.ResolvableType;
 import tools.jackson.databind.JsonNode;
 
 /** Whether a value that one type wrote has come whole into another type, by what that one writes of it. */
-public final class SameValue {
+final class SameValue {
 
     private SameValue() {}
 

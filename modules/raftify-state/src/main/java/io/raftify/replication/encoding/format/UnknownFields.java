@@ -117,7 +117,7 @@ public final class UnknownFields implements AutoCloseable {
     /**
      * Also the fields whose empty value would come back as a default.
      *
-     * @param replaced whether the writer has listed this value among its {@code Defaults.replacedValues}
+     * @param replaced whether the writer has listed this value among its {@code TypeChanges.replacedValues}
      */
     public SortedSet<String> lost(Predicate<String> zeroIsData, Predicate<String> replaced) {
         return skipped.keySet().stream()
