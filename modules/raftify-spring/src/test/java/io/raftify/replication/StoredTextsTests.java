@@ -3,9 +3,9 @@ package io.raftify.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.replication.divergence.Divergence;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.outcome.UnencodableResultException;
 import io.raftify.replication.timers.TimerChanges;
@@ -44,7 +44,7 @@ class StoredTextsTests {
     void lostOrderHasItsReleasedText() {
         String released =
                 "a collection would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap";
-        Losses losses = Differences.of(List.of(1, 2), List.of(2, 1));
+        Losses losses = ValueChecks.lossesOf(List.of(1, 2), List.of(2, 1));
 
         assertThat(losses.difference()).isEqualTo(released);
         assertThat(losses.has(LossReason.ORDER)).isTrue();
@@ -53,7 +53,7 @@ class StoredTextsTests {
 
     @Test
     void lostTransientFieldsHaveTheirReleasedText() {
-        Losses losses = Differences.of(new Login("ann", "secret"), new Login("ann", ""));
+        Losses losses = ValueChecks.lossesOf(new Login("ann", "secret"), new Login("ann", ""));
         String problem = Objects.requireNonNull(losses.missingContent());
 
         assertThat(problem)
@@ -67,7 +67,7 @@ class StoredTextsTests {
     @Test
     void anotherDifferenceHasNeitherReason() {
         String released = "a collection would have another number of elements";
-        Losses losses = Differences.of(List.of(1, 2), List.of(1));
+        Losses losses = ValueChecks.lossesOf(List.of(1, 2), List.of(1));
 
         assertThat(losses.difference()).isEqualTo(released);
         assertThat(losses.has(LossReason.ORDER)).isFalse();

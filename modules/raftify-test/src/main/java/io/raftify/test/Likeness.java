@@ -1,7 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -68,7 +68,7 @@ final class Likeness {
             return false;
         }
         if (ConvertedValues.isConverted(one) && ConvertedValues.isConverted(other)) {
-            return Differences.between(one, other) == null;
+            return ValueChecks.differenceBetween(one, other) == null;
         }
         if (isSimple(one)) {
             return one.getClass() == other.getClass() && simple(one).equals(simple(other));

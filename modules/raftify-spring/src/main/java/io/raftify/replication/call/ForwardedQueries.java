@@ -8,8 +8,8 @@ import io.raftify.replication.analysis.BuildCode;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.Losses;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.encoding.schema.WrittenForms;
@@ -120,7 +120,7 @@ public final class ForwardedQueries {
             byte[] payload = cbor.encodeCall(query.signature, given);
             @Nullable Object[] arriving = cbor.decodeCall(query.signature, payload);
             for (int i = 0; i < given.length; i++) {
-                Losses losses = Differences.of(given[i], arriving[i]);
+                Losses losses = ValueChecks.lossesOf(given[i], arriving[i]);
                 if (!losses.isEmpty()
                         || losses.omitted() != null
                         || losses.split() != null

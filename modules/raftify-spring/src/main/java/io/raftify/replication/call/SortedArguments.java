@@ -5,7 +5,7 @@ import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.containers.Comparators;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.model.BeanCatalog;
 import java.lang.reflect.Field;
 import java.util.Collection;
@@ -42,7 +42,7 @@ final class SortedArguments implements Codecs.Tolerance {
     @Override
     public boolean accepts(ReplicatedMethod method, int argument, Object given, Object decoded) {
         BeanCatalog.Target target = catalog.command(method.command());
-        if (target == null || !Differences.onlyInOwnOrder(given, decoded)) {
+        if (target == null || !ValueChecks.differOnlyInOwnOrder(given, decoded)) {
             return false;
         }
         int context = method.contextParameter();

@@ -6,7 +6,6 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.TypeChanges;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
@@ -367,7 +366,7 @@ public final class CborCommandCodec implements CommandCodec {
     /** Null if the tree cannot be read. */
     private static @Nullable Losses lossesOf(Values type, @Nullable Object value, byte[] tree) {
         try {
-            return Differences.of(
+            return ValueChecks.lossesOf(
                     value,
                     value == null && !type.hasReader() ? null : type.reader().readValue(tree));
         } catch (RuntimeException | AssertionError unreadable) {
@@ -384,7 +383,7 @@ public final class CborCommandCodec implements CommandCodec {
                     : null;
         } catch (StreamConstraintsException tooDeep) {
             // The generated methods of records recurse, so they keep this limit; encodeCall reports it.
-            return HAS_LINKED_CLASSES.apply(type.model()) ? null : Differences.of(value, value);
+            return HAS_LINKED_CLASSES.apply(type.model()) ? null : ValueChecks.lossesOf(value, value);
         } catch (JacksonException unwritable) {
             return null;
         }

@@ -4,8 +4,8 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.replication.BulkImport;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.LossReason;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.support.Compatibility;
@@ -85,7 +85,7 @@ public final class Codecs {
                     method,
                     arguments,
                     (unused, argument, given, copy) -> tolerance.accepts(method, argument, given, copy)
-                            || (Differences.onlyInOrder(given, copy)
+                            || (ValueChecks.differOnlyInOrder(given, copy)
                                     && acceptsLostOrder("Argument " + (argument + 1) + " of the " + method)),
                     FormatFeature.EXACT_OBJECTS.isOn(formatLevel));
         }

@@ -3,7 +3,6 @@ package io.raftify.replication.codec;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.LossReason;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -129,7 +128,7 @@ final class ExactArguments {
             if (ValueChecks.isAlwaysExact(given[i]) && Objects.equals(given[i], decoded[i])) {
                 continue;
             }
-            Losses losses = Differences.of(given[i], decoded[i]);
+            Losses losses = ValueChecks.lossesOf(given[i], decoded[i]);
             if (!losses.isEmpty()) {
                 return false;
             }

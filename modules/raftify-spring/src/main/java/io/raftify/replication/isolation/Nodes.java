@@ -1,10 +1,10 @@
 package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.containers.Contents;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
@@ -107,7 +107,7 @@ final class Nodes {
     private Kind kindOf(Class<?> type) {
         if (type.isArray()) {
             return Kind.ARRAY;
-        } else if (Converter.of(type) != null) {
+        } else if (ConvertedValues.hasConverter(type)) {
             return Kind.CONVERTED;
         } else if (ValueType.of(ResolvableType.forClass(type)).isImmutable()
                 || Logger.class.isAssignableFrom(type)

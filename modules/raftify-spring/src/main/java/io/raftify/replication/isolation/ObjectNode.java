@@ -1,6 +1,6 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.types.ClassModel;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -81,7 +81,7 @@ final class ObjectNode extends Node {
         Object record = ClassModel.of(original.getClass()).construct(components);
         @Nullable Object[] stored = layout.read(record);
         for (int i = 0; i < stored.length; i++) {
-            if (Differences.between(components[i], stored[i]) != null) {
+            if (ValueChecks.differenceBetween(components[i], stored[i]) != null) {
                 throw new NotCopyableException("the constructor of "
                         + original.getClass().getName() + " changes the component '"
                         + layout.slots.get(i).field().getName() + "' each time; move that step to a factory method");

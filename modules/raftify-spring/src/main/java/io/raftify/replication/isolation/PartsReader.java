@@ -1,7 +1,7 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class PartsReader {
     /** Returns null for a scalar, for an object that is never copied, and for one that only its converter can read. */
     public @Nullable Parts read(Object value) {
         Class<?> type = value.getClass();
-        if (type.isHidden() || value instanceof Throwable || Converter.of(type) != null) {
+        if (type.isHidden() || value instanceof Throwable || ConvertedValues.hasConverter(type)) {
             return null;
         }
         try {

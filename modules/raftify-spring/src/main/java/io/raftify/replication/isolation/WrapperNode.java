@@ -2,7 +2,6 @@ package io.raftify.replication.isolation;
 
 import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -52,7 +51,7 @@ final class WrapperNode extends Node {
 
     /** Nothing is known of such a class, so it counts as mutable. */
     static Node ofConverted(Object value, StateTypes state) {
-        Class<?> type = Objects.requireNonNull(Converter.of(value.getClass())).target();
+        Class<?> type = Objects.requireNonNull(ConvertedValues.convertedClassOf(value));
         return new WrapperNode(
                 value,
                 Declared.UNKNOWN,

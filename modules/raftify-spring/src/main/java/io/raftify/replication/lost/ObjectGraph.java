@@ -1,9 +1,9 @@
 package io.raftify.replication.lost;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.isolation.Parts;
 import io.raftify.replication.isolation.PartsReader;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -87,8 +87,7 @@ final class ObjectGraph {
             pending.add(baseline);
             bytes += OBJECT_BYTES;
         } else {
-            Converter converter = Converter.of(value.getClass());
-            hidesObjects |= converter != null && !converter.storedForm().isImmutable();
+            hidesObjects |= ConvertedValues.hasMutableStoredForm(value);
         }
     }
 

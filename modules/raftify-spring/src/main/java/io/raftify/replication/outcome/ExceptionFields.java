@@ -4,13 +4,12 @@ import com.google.protobuf.ByteString;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.change.Conversions;
 import io.raftify.replication.encoding.change.TypeChanges;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
@@ -121,7 +120,7 @@ public final class ExceptionFields {
     private static boolean isNewer(ResolvableType type, Set<String> seen) {
         Class<?> raw = type.toClass();
         if (type.getType() instanceof WildcardType
-                || Converter.of(raw) != null
+                || ConvertedValues.hasConverter(raw)
                 || ValueType.of(type).isLarge()
                 || SealedTypes.isSealed(raw)
                 || KotlinTypes.isPlainData(raw)) {
@@ -188,7 +187,7 @@ public final class ExceptionFields {
             }
             String lost;
             try {
-                lost = Differences.of(
+                lost = ValueChecks.lossesOf(
                                 field.get(thrown),
                                 FORMAT.reader(writtenType(field)).readValue(value.toByteArray()))
                         .forAnyReceiver();

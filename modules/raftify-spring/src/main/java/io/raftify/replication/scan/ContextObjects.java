@@ -9,6 +9,7 @@ import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.analysis.Inspection;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.Immutability;
@@ -16,7 +17,6 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -157,7 +157,7 @@ final class ContextObjects implements Application {
     public boolean overwrites(Class<?> type, Field field) {
         // A codec or a converter of the application may leave any field out.
         return defaultCodec
-                && Converter.of(type) == null
+                && !ConvertedValues.hasConverter(type)
                 && !type.isRecord()
                 && !type.isEnum()
                 && !KotlinTypes.isObject(type)

@@ -12,7 +12,6 @@ import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Modifier;
@@ -38,7 +37,7 @@ final class ModelCheck {
     private ModelCheck() {}
 
     static void checkConverters(ConfigurableListableBeanFactory beanFactory) {
-        Converter.check(
+        ConvertedValues.checkConverters(
                 Objects.requireNonNullElse(beanFactory.getBeanClassLoader(), ModelCheck.class.getClassLoader()),
                 Stream.of(beanFactory.getBeanNamesForType(ValueConverter.class, true, false))
                         .<Class<?>>flatMap(name -> Stream.ofNullable(beanFactory.getType(name, false)))

@@ -3,8 +3,8 @@ package io.raftify.replication.graph;
 import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.RecordChecks;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.MissingProperties;
 import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -122,7 +122,8 @@ final class Blueprint {
                 .map(Part::ofObject)
                 .filter(other -> !other.equals(field))
                 .forEach(other -> FinalFields.set(other, second, ReflectionUtils.getField(other, first)));
-        return Differences.between(ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second))
+        return ValueChecks.differenceBetween(
+                        ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second))
                 != null;
     }
 

@@ -1,8 +1,8 @@
 package io.raftify.replication.graph;
 
 import io.raftify.replication.encoding.exact.ConstantTags;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SerializedNames;
@@ -96,7 +96,8 @@ final class ConstantParts {
         List<Object> atPath = byTag.get(tag);
         List<Object> alike = (atPath != null ? atPath : byClass.getOrDefault(read.getClass(), List.of()))
                 .stream()
-                        .filter(part -> part.getClass() == read.getClass() && Differences.between(part, read) == null)
+                        .filter(part ->
+                                part.getClass() == read.getClass() && ValueChecks.differenceBetween(part, read) == null)
                         .toList();
         if (atPath == null && alike.size() > 1) {
             inexact.add(

@@ -1,8 +1,8 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.kotlin.KotlinTypes;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.io.ByteArrayOutputStream;
@@ -109,7 +109,7 @@ final class CanonicalForm extends ValueSerializerModifier {
             CollectionType type,
             BeanDescription.Supplier description,
             ValueSerializer<?> serializer) {
-        return type.isTypeOrSubTypeOf(Set.class) && Converter.of(type.getRawClass()) == null
+        return type.isTypeOrSubTypeOf(Set.class) && !ConvertedValues.hasConverter(type.getRawClass())
                 ? new Sorted(type.getContentType(), serializer)
                 : serializer;
     }
@@ -120,7 +120,9 @@ final class CanonicalForm extends ValueSerializerModifier {
             MapType type,
             BeanDescription.Supplier description,
             ValueSerializer<?> serializer) {
-        return Converter.of(type.getRawClass()) == null ? new Sorted(type.getKeyType(), serializer) : serializer;
+        return !ConvertedValues.hasConverter(type.getRawClass())
+                ? new Sorted(type.getKeyType(), serializer)
+                : serializer;
     }
 
     /** Sorts the elements of a set, or the keys of a map, by their serialized bytes. */

@@ -5,7 +5,7 @@ import io.raftify.node.StateTables;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.change.Conversions;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.encoding.schema.WrittenForms;
@@ -144,7 +144,7 @@ final class MapConversion {
 
     /** An added field whose initial value varies, such as a serial number, would differ between members. */
     private void requireRepeatable(Object converted, byte[] stored) {
-        String difference = Differences.between(converted, values.read(stored));
+        String difference = ValueChecks.differenceBetween(converted, values.read(stored));
         if (difference != null) {
             throw new UnfitValueException("a stored value gets other content each time it is read (" + difference
                     + "); initialize an added field with a constant, and set it in a command");

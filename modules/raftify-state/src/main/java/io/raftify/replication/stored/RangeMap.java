@@ -1,8 +1,8 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
-import io.raftify.replication.types.Converter;
 import java.time.ZonedDateTime;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -197,7 +197,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         Comparator<Object> ascending = keyClass == null
                         || keyClass == ZonedDateTime.class
                         || ValueClasses.isComposite(keyClass)
-                        || Converter.of(keyClass) != null
+                        || ConvertedValues.hasConverter(keyClass)
                 ? Keys.ORDER
                 : null;
         return range.descending() ? Collections.reverseOrder(ascending) : ascending;

@@ -4,8 +4,6 @@ import io.raftify.node.StateTable;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.exact.ConstantTags;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -21,7 +19,6 @@ import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.kotlin.KotlinSchema;
-import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +113,7 @@ final class RowFormat {
                 + argumentCode(type)
                 + records(type).map(ValueType::of).map(CONSTRUCTORS::apply).toList()
                 + records(type)
-                        .flatMap(ValueClassInits::within)
+                        .flatMap(ValueChecks::classesWithInitBlocks)
                         .map(ConstructorFingerprint::ofValueClass)
                         .map(String::valueOf)
                         .collect(Collectors.joining(" "));
@@ -229,7 +226,7 @@ final class RowFormat {
 
     private boolean losesConstant(Object value, byte[] plain) {
         try {
-            return Differences.of(value, reader.readValue(plain)).losesConstant();
+            return ValueChecks.lossesOf(value, reader.readValue(plain)).losesConstant();
         } catch (JacksonException reportedByTheCheck) {
             return false;
         }
@@ -252,7 +249,7 @@ final class RowFormat {
 
     /** A row does not tell its format level. From level 4, an object that any code can construct counts as the application's own. */
     private void reportCopiedConstants(Object value) {
-        for (Class<?> type : ConstantTags.unequalCopiesIn(value)) {
+        for (Class<?> type : ValueChecks.copiedConstantsIn(value)) {
             if (Constants.of(type).areEnumLike() || !tagsConstants.getAsBoolean()) {
                 inexact.add(
                         "A stored " + valueType + " may hold a copy of a constant of " + type.getName()

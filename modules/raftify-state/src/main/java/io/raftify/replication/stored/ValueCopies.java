@@ -1,13 +1,12 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ final class ValueCopies {
 
     /** Complements {@code equals}, by which no copy equals an array or an object of a class that lacks the method. */
     static boolean hasSameContent(@Nullable Object given, Object stored) {
-        return given != null && mayLackEquals(stored) && Differences.between(given, stored) == null;
+        return given != null && mayLackEquals(stored) && ValueChecks.differenceBetween(given, stored) == null;
     }
 
     /** Whether a value equals a stored one, or {@link #hasSameContent}. */
@@ -68,10 +67,10 @@ final class ValueCopies {
     }
 
     private static Object copy(Object value, boolean freeze) {
-        Converter converter = Converter.of(value.getClass());
-        if (converter != null) {
-            Object stored = ConvertedValues.toStoredExactly(converter.target(), value);
-            return ConvertedValues.fromStored(converter.target(), copy(stored, true));
+        Class<?> converted = ConvertedValues.convertedClassOf(value);
+        if (converted != null) {
+            Object stored = ConvertedValues.toStoredExactly(converted, value);
+            return ConvertedValues.fromStored(converted, copy(stored, true));
         }
         if (value instanceof byte[] bytes) {
             return bytes.clone();

@@ -3,7 +3,6 @@ package io.raftify.replication.stored;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
@@ -99,7 +98,7 @@ public record ValueSize(int valueWidth, int elementWidth) {
     }
 
     private static boolean isComposite(Class<?> type) {
-        return ValueClasses.isComposite(type) || Converter.of(type) != null;
+        return ValueClasses.isComposite(type) || ConvertedValues.hasConverter(type);
     }
 
     /** The estimate in bytes. */

@@ -2,7 +2,7 @@
  * The one model of the types that raftify serializes, copies and compares.
  *
  * <p>Entry points: {@code ValueType} for a declared type, {@code ClassModel} for a class, and {@code TypeFold} for a question about
- * all types within one. {@code Constants}, {@code Converter}, {@code FinalFields}, {@code SealedTypes} and
+ * all types within one. {@code Constants}, {@code FinalFields}, {@code SealedTypes} and
  * {@code SerializedNames} each cover one property of a type.
  */
 @NullMarked

@@ -56,7 +56,7 @@ public final class ConstantTags {
     }
 
     /** The classes of the objects in a deserialized tree that are {@linkplain #isUnequalCopy unequal copies}. */
-    public static Set<Class<?>> unequalCopiesIn(Object tree) {
+    static Set<Class<?>> unequalCopiesIn(Object tree) {
         Set<Class<?>> found = new HashSet<>();
         List<@Nullable Object> parts = new ArrayList<>(List.of(tree));
         for (int i = 0; i < parts.size(); i++) {

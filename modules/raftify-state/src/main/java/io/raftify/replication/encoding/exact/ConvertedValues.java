@@ -47,7 +47,33 @@ public final class ConvertedValues {
     }
 
     public static boolean isConverted(Object value) {
-        return Converter.of(value.getClass()) != null;
+        return hasConverter(value.getClass());
+    }
+
+    /** Whether the class or one of its supertypes has a converter. */
+    public static boolean hasConverter(Class<?> type) {
+        return Converter.of(type) != null;
+    }
+
+    /** The class that the converter of a value is declared for; null if the value has no converter. */
+    public static @Nullable Class<?> convertedClassOf(Object value) {
+        Converter converter = Converter.of(value.getClass());
+        return converter == null ? null : converter.target();
+    }
+
+    /** Whether the value has a converter whose stored form can change. */
+    public static boolean hasMutableStoredForm(Object value) {
+        Converter converter = Converter.of(value.getClass());
+        return converter != null && !converter.storedForm().isImmutable();
+    }
+
+    /**
+     * Checks the converters of an application at its start, given the classes of the beans that are converters.
+     *
+     * @throws IllegalStateException if one is invalid or not registered, or has changed within this JVM
+     */
+    public static void checkConverters(ClassLoader application, List<Class<?>> beans) {
+        Converter.check(application, beans);
     }
 
     /** The stored form of a value of the declared class, without a round trip. */

@@ -76,13 +76,13 @@ public final class Differences {
     }
 
     /** The first difference as a clause that names the field and contains no value; null if there is none. */
-    public static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
+    static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
         Difference first = new Differences(false).compare(original, copy, null);
         return first == null ? null : first.clause();
     }
 
     /** Also looks for what a tree does not hold. */
-    public static Losses of(@Nullable Object original, @Nullable Object copy) {
+    static Losses of(@Nullable Object original, @Nullable Object copy) {
         Losses found = new Losses();
         Differences search = new Differences(false);
         search.losses = found;
@@ -99,12 +99,12 @@ public final class Differences {
     }
 
     /** Whether two values are the same except for the order of any collections in them. */
-    public static boolean onlyInOrder(Object original, Object copy) {
+    static boolean onlyInOrder(Object original, Object copy) {
         return new Differences(true).compare(original, copy, null) == null;
     }
 
     /** Whether two collections or two maps have exactly the same elements, in any order. */
-    public static boolean onlyInOwnOrder(Object original, Object copy) {
+    static boolean onlyInOwnOrder(Object original, Object copy) {
         Differences exact = new Differences(false);
         if (original instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
             return one.size() == other.size() && exact.haveSameElements(pairs(one), pairs(other));

@@ -3,16 +3,19 @@ package io.raftify.replication.encoding.exact;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.schema.KotlinChanges;
+import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * Rejects a value that serialization would change, unless a {@link Waiver} is active.
+ * Compares a value with its copy. It rejects a value that serialization would change, unless a {@link Waiver} is active.
  *
  * @since 0.1.0
  */
@@ -36,6 +39,31 @@ public final class ValueChecks {
 
     static boolean isReadingBack() {
         return READING_BACK.get();
+    }
+
+    /** The first difference as a clause that names the field and contains no value; null if there is none. */
+    public static @Nullable String differenceBetween(@Nullable Object original, @Nullable Object copy) {
+        return Differences.between(original, copy);
+    }
+
+    /** Finds the first difference, and also what a tree does not hold. */
+    public static Losses lossesOf(@Nullable Object original, @Nullable Object copy) {
+        return Differences.of(original, copy);
+    }
+
+    /** Whether two values are the same except for the order of any collections in them. */
+    public static boolean differOnlyInOrder(Object original, Object copy) {
+        return Differences.onlyInOrder(original, copy);
+    }
+
+    /** Whether two collections or two maps have exactly the same elements, in any order. */
+    public static boolean differOnlyInOwnOrder(Object original, Object copy) {
+        return Differences.onlyInOwnOrder(original, copy);
+    }
+
+    /** The classes of the objects in a deserialized tree that have the fields of a constant, but do not equal it. */
+    public static Set<Class<?>> copiedConstantsIn(Object tree) {
+        return ConstantTags.unequalCopiesIn(tree);
     }
 
     /**
@@ -102,6 +130,16 @@ public final class ValueChecks {
     /** Rejects a record that does not hold its stored components. See {@link RecordChecks#afterReading}. */
     public static void afterReading(Object record, @Nullable Object[] stored) {
         RecordChecks.afterReading(record, stored);
+    }
+
+    /** Runs the {@code init} blocks of the Kotlin value classes in an object, and returns what they throw; null if they accept it. */
+    public static @Nullable Throwable rejectionByInitBlocks(Object value) {
+        return ValueClassInits.rejection(value);
+    }
+
+    /** The value classes whose code {@link #rejectionByInitBlocks} runs for an object of this class. */
+    public static Stream<Class<?>> classesWithInitBlocks(Class<?> type) {
+        return ValueClassInits.within(type);
     }
 
     /** Lack of memory or of a class says nothing about the value, and must not become a command's outcome. */

@@ -1,10 +1,9 @@
 /**
  * Makes sure that a value comes back as it went in.
  *
- * <p>Entry points: {@code ValueChecks} rejects a value, unless a {@code Waiver} is active; {@code Differences}, {@code Losses} and
- * {@code ValueChecksum} compare values; {@code InexactValues} reports accepted losses; {@code ConvertedValues} and {@code ConstantTags}
- * keep what fields alone would lose.
- * {@code LossReason} says why a value is not whole.
+ * <p>Entry points: {@code ValueChecks} compares a value with its copy, and rejects it unless a {@code Waiver} is active;
+ * {@code InexactValues} reports accepted losses; {@code ValueChecksum} compares values between JVMs; {@code ConvertedValues} runs converters.
+ * A comparison returns {@code Losses}, which have a {@code LossReason}.
  */
 @NullMarked
 package io.raftify.replication.encoding.exact;

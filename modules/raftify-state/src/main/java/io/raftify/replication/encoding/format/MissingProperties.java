@@ -4,7 +4,6 @@ import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.bytecode.KotlinInitializer;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -252,7 +251,8 @@ public final class MissingProperties {
             for (String name : Objects.requireNonNull(initializers.get(field)).dependencies()) {
                 int other = names.indexOf(name);
                 if (!missing.get(other)
-                        && Differences.between(values[other], ReflectionUtils.getField(fields.get(other), model))
+                        && ValueChecks.differenceBetween(
+                                        values[other], ReflectionUtils.getField(fields.get(other), model))
                                 != null) {
                     throw unfit(
                             field,

@@ -1,7 +1,6 @@
 package io.raftify.replication.encoding.format;
 
 import io.raftify.replication.encoding.UnfitValueException;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.kotlin.KotlinTypes;
@@ -89,7 +88,7 @@ public final class Wrappers {
 
     /** Rejects a new wrapper that does not hold the stored value, which a rollback could then not restore. */
     public static void requireContent(Object wrapper, @Nullable Object stored) {
-        if (Differences.between(stored, contentOf(wrapper)) != null) {
+        if (ValueChecks.differenceBetween(stored, contentOf(wrapper)) != null) {
             throw new UnfitValueException("the constructor of "
                     + wrapper.getClass().getName() + " changes a stored value; move that step to a factory method");
         }

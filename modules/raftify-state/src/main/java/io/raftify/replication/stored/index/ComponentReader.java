@@ -1,10 +1,10 @@
 package io.raftify.replication.stored.index;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Array;
@@ -34,7 +34,7 @@ sealed interface ComponentReader {
 
     static ComponentReader of(ResolvableType type, CborFormat cbor) {
         Class<?> raw = type.toClass();
-        return ValueClasses.isComposite(raw) || Converter.of(raw) != null
+        return ValueClasses.isComposite(raw) || ConvertedValues.hasConverter(raw)
                 ? new OfRecord(ValueClasses.components(ValueType.of(type)).stream()
                         .map(field -> Map.entry(field.name(), of(field.type().resolvable(), cbor)))
                         .toList())

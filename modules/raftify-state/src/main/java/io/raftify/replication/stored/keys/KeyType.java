@@ -3,13 +3,10 @@ package io.raftify.replication.stored.keys;
 import io.raftify.replication.bytecode.RecordCode;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.encoding.exact.Differences;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.ValueType;
-import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -59,7 +56,7 @@ public final class KeyType {
         raw = ClassUtils.resolvePrimitiveIfNecessary(type.toClass());
         constants = raw.isEnum() ? List.of(raw.getEnumConstants()) : List.of();
         boolean composite = ValueClasses.isComposite(raw);
-        converted = Converter.of(raw) != null;
+        converted = ConvertedValues.hasConverter(raw);
         if (converted) {
             ValueType.Part stored = ValueType.of(type).parts().get(0);
             components.put(
@@ -232,7 +229,7 @@ public final class KeyType {
         List<@Nullable Object> values = Keys.valuesOf(key);
         ValueChecks.beforeWriting(values.toArray());
         Object again = KeyEquality.sample(raw, values);
-        if (again == null || Differences.between(key, again) != null) {
+        if (again == null || ValueChecks.differenceBetween(key, again) != null) {
             ValueChecks.reject("the constructor of " + raw.getName() + (again == null ? " rejects" : " changes")
                     + " its own output; move that step to a factory method");
         } else if (!key.equals(again)) {
@@ -281,7 +278,7 @@ public final class KeyType {
         if (raw.isRecord()) {
             ValueChecks.afterReading(key, values.toArray());
         }
-        Throwable rejection = ValueClassInits.rejection(key);
+        Throwable rejection = ValueChecks.rejectionByInitBlocks(key);
         if (rejection != null) {
             throw new IllegalStateException(
                     "The init block of a value class in " + raw.getName() + " rejects a stored key.", rejection);

@@ -2,7 +2,6 @@ package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -79,10 +78,9 @@ public final class Keys {
             KeyInput in = new KeyInput(encode(key));
             return ScalarKey.read(in.read(), in);
         }
-        Converter converter = Converter.of(key.getClass());
-        if (converter != null) {
-            return ConvertedValues.fromStored(
-                    converter.target(), asDecoded(ConvertedValues.toStored(converter.target(), key)));
+        Class<?> converted = ConvertedValues.convertedClassOf(key);
+        if (converted != null) {
+            return ConvertedValues.fromStored(converted, asDecoded(ConvertedValues.toStored(converted, key)));
         }
         if (!ValueClasses.isOrdered(key.getClass())) {
             return key;

@@ -1,8 +1,8 @@
 package io.raftify.replication.stored.keys;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -31,7 +31,7 @@ public final class ValueClasses {
     private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
         @Override
         protected Layout computeValue(Class<?> type) {
-            if (Converter.of(type) != null
+            if (ConvertedValues.hasConverter(type)
                     || (!type.isRecord() && (!isApplicationClass(type) || problemWith(type) != null))) {
                 return new Layout(false, List.of(), false);
             }

@@ -1,7 +1,7 @@
 /**
  * What Kotlin declares of a type beyond its Java fields.
  *
- * <p>Entry points: {@code KotlinSchema} and {@code ValueClassInits}.
+ * <p>Entry point: {@code KotlinSchema}.
  */
 @NullMarked
 package io.raftify.replication.types.kotlin;

@@ -2,7 +2,7 @@ package io.raftify.replication.encoding.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.exact.Differences;
+import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.hash.TreeHash;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
@@ -81,7 +81,7 @@ class StableSetsTests {
 
         assertThat(stable(hall())).isEqualTo(stable(hall()));
         Hall copy = copy(hall());
-        assertThat(Differences.onlyInOrder(hall(), copy)).isTrue();
+        assertThat(ValueChecks.differOnlyInOrder(hall(), copy)).isTrue();
     }
 
     /** The first hash of a replay record depends only on which bytes a result has. */
