@@ -24,7 +24,7 @@ import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.StandInHandler;
 import io.raftify.replication.timers.TaskHandlers;
-import io.raftify.replication.types.FinalFields;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -169,7 +169,7 @@ public final class BeanDiscovery {
     }
 
     private void checkFinalFields() {
-        String denied = FinalFields.warning();
+        String denied = ClassModel.finalFieldWarning();
         if (denied != null) {
             log.warn("{}", denied);
             addWarning("finalFieldsDenied", denied);

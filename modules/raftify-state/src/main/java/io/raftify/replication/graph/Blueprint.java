@@ -10,7 +10,6 @@ import io.raftify.replication.graph.Shape.Part;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
-import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -121,7 +120,7 @@ final class Blueprint {
         parts.stream()
                 .map(Part::ofObject)
                 .filter(other -> !other.equals(field))
-                .forEach(other -> FinalFields.set(other, second, ReflectionUtils.getField(other, first)));
+                .forEach(other -> ClassModel.setField(other, second, ReflectionUtils.getField(other, first)));
         return ValueChecks.differenceBetween(
                         ReflectionUtils.getField(field, first), ReflectionUtils.getField(field, second))
                 != null;
@@ -194,7 +193,7 @@ final class Blueprint {
         }
         for (int i = 0; i < values.length; i++) {
             if (values[i] != NOT_WRITTEN) {
-                FinalFields.set(parts.get(i).ofObject(), object, values[i]);
+                ClassModel.setField(parts.get(i).ofObject(), object, values[i]);
             }
         }
     }

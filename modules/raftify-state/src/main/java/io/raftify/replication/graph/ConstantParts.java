@@ -5,7 +5,6 @@ import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
-import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.ValueType;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,7 +47,8 @@ final class ConstantParts {
     private void addFields(Object owner, String path) {
         ClassModel.of(owner.getClass())
                 .stateFields()
-                .forEach(field -> add(ReflectionUtils.getField(field, owner), path + "." + SerializedNames.of(field)));
+                .forEach(field ->
+                        add(ReflectionUtils.getField(field, owner), path + "." + ClassModel.storedName(field)));
     }
 
     /** Ends, because a constant has no cycle. */

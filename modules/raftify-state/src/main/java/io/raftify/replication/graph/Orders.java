@@ -4,7 +4,6 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.SerializedNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -94,7 +93,7 @@ final class Orders {
             for (Field each : ClassModel.of(type).stateFields()) {
                 Class<?> raw = each.getType();
                 if (Map.class.isAssignableFrom(raw) || (Collection.class.isAssignableFrom(raw) && raw != List.class)) {
-                    declared.computeIfAbsent(SerializedNames.of(each).hashCode(), unused -> initialOf(type, each));
+                    declared.computeIfAbsent(ClassModel.storedName(each).hashCode(), unused -> initialOf(type, each));
                 }
             }
             declared.forEach((name, comparator) -> {
@@ -165,7 +164,8 @@ final class Orders {
                 constant -> {
                     if (constant.get(null) instanceof Comparator<?> comparator) {
                         found.putIfAbsent(
-                                NAMED | ((prefix + SerializedNames.of(constant)).hashCode() & (NAMED - 1)), comparator);
+                                NAMED | ((prefix + ClassModel.storedName(constant)).hashCode() & (NAMED - 1)),
+                                comparator);
                     }
                 },
                 each -> Modifier.isStatic(each.getModifiers())

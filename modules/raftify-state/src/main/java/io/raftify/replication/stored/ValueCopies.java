@@ -7,7 +7,6 @@ import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
-import io.raftify.replication.types.FinalFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -119,7 +118,7 @@ final class ValueCopies {
         Object copy = ClassModel.of(type).newInstance();
         List<Field> fields = ValueClasses.fields(type);
         for (int i = 0; i < fields.size(); i++) {
-            FinalFields.set(fields.get(i), copy, parts.get(i));
+            ClassModel.setField(fields.get(i), copy, parts.get(i));
         }
         return copy;
     }

@@ -1,13 +1,16 @@
 package io.raftify.replication.types;
 
 import io.raftify.annotation.Derived;
+import io.raftify.annotation.Formerly;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.objenesis.Objenesis;
@@ -78,10 +81,37 @@ public final class ClassModel {
         return field.isAnnotationPresent(Derived.class) && !Modifier.isFinal(field.getModifiers());
     }
 
+    /** The name under which a field is stored: its own, unless it is marked {@link Formerly}. */
+    public static String storedName(Field field) {
+        Formerly formerly = field.getAnnotation(Formerly.class);
+        return formerly != null ? formerly.value() : field.getName();
+    }
+
+    /** The name under which an enum constant is stored, by the same rule. */
+    public static String storedName(Enum<?> constant) {
+        try {
+            return storedName(constant.getDeclaringClass().getDeclaredField(constant.name()));
+        } catch (NoSuchFieldException obfuscated) {
+            return constant.name();
+        }
+    }
+
+    /** Why two constants of the enum cannot be told apart when stored, as a clause; null if all can. */
+    public static @Nullable String conflictOfStoredNames(Class<?> enumType) {
+        Set<String> names = new HashSet<>();
+        for (Field field : enumType.getDeclaredFields()) {
+            if (field.isEnumConstant() && !names.add(storedName(field))) {
+                return enumType.getSimpleName() + " stores two constants as '" + storedName(field)
+                        + "'; give each its own name in @Formerly";
+            }
+        }
+        return null;
+    }
+
     /** Whether the field with this serialized name is derived, so that dropping a stored value of it loses nothing. */
     public boolean derives(String name) {
         return instanceFields.stream()
-                .anyMatch(field -> isDerived(field) && SerializedNames.of(field).equals(name));
+                .anyMatch(field -> isDerived(field) && storedName(field).equals(name));
     }
 
     /** Whether it is the list in which Spring Data collects events until a repository publishes them. */
@@ -152,5 +182,19 @@ public final class ClassModel {
                     .forEach(field -> FinalFields.set(field, created, new ArrayList<>()));
         }
         return created;
+    }
+
+    /**
+     * Sets an accessible field, also a final one.
+     *
+     * @throws IllegalAccessError if the JVM denies it. Other members may allow it, so this must not become a command's outcome
+     */
+    public static void setField(Field field, Object owner, @Nullable Object value) {
+        FinalFields.set(field, owner, value);
+    }
+
+    /** Explains that this JVM denies setting final fields; null if it allows that. */
+    public static @Nullable String finalFieldWarning() {
+        return FinalFields.warning();
     }
 }

@@ -65,7 +65,7 @@ public final class Constants {
             if (constant == null || constant.getClass() != type) {
                 continue;
             }
-            int tag = TAG_BIT | (SerializedNames.of(field).hashCode() & (TAG_BIT - 1));
+            int tag = TAG_BIT | (ClassModel.storedName(field).hashCode() & (TAG_BIT - 1));
             if (isFrozen(constant) && byTag.putIfAbsent(tag, constant) == null) {
                 tags.putIfAbsent(constant, tag);
             } else if (!tags.containsKey(constant)) {

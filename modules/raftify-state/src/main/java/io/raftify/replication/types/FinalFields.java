@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
-/** Restoring or copying an object sets its final fields, which a JVM can deny from JDK 26 on (JEP 500). Internal to raftify. */
-public final class FinalFields {
+/** Restoring or copying an object sets its final fields, which a JVM can deny from JDK 26 on (JEP 500). */
+final class FinalFields {
 
     private static final String ACTION = "Start the JVM with --enable-final-field-mutation=ALL-UNNAMED.";
 
@@ -17,12 +17,8 @@ public final class FinalFields {
         private final Object value = new Object();
     }
 
-    /**
-     * Sets an accessible field.
-     *
-     * @throws IllegalAccessError if the JVM denies it. Other members may allow it, so this must not become a command's outcome
-     */
-    public static void set(Field field, Object owner, @Nullable Object value) {
+    /** See {@link ClassModel#setField}. */
+    static void set(Field field, Object owner, @Nullable Object value) {
         try {
             field.set(owner, value);
         } catch (IllegalAccessException denied) {
@@ -34,7 +30,7 @@ public final class FinalFields {
     }
 
     /** Returns null if this JVM allows final fields to be set. */
-    public static @Nullable String warning() {
+    static @Nullable String warning() {
         return warning(new Probe());
     }
 

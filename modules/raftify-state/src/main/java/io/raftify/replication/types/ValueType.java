@@ -398,7 +398,7 @@ public final class ValueType {
         try {
             return ClassModel.of(raw()).stateFields().stream()
                     .map(field -> new Part(
-                            SerializedNames.of(field),
+                            ClassModel.storedName(field),
                             of(ResolvableType.forField(field, resolvable.as(field.getDeclaringClass()))),
                             field))
                     .toList();
@@ -412,7 +412,7 @@ public final class ValueType {
     public List<String> constants() {
         return raw().isEnum()
                 ? Stream.of(raw().getEnumConstants())
-                        .map(constant -> SerializedNames.of((Enum<?>) constant))
+                        .map(constant -> ClassModel.storedName((Enum<?>) constant))
                         .toList()
                 : List.of();
     }

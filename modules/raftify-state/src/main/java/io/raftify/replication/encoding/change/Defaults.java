@@ -6,7 +6,6 @@ import io.raftify.replication.encoding.format.MissingProperties;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class Defaults {
     private static List<String> findReplacedValues(Class<?> type) {
         List<String> values = new ArrayList<>();
         for (Field field : ClassModel.of(type).stateFields()) {
-            String name = type.getSimpleName() + "." + SerializedNames.of(field);
+            String name = type.getSimpleName() + "." + ClassModel.storedName(field);
             InitialValue initial = InitialValue.of(type, field);
             if (initial != InitialValue.NOTHING) {
                 values.add(name + UnknownFields.NULL);
@@ -87,11 +86,11 @@ final class Defaults {
                 .forEach(type -> {
                     List<Field> fields = ClassModel.of(type).treeFields();
                     if (fields.stream()
-                            .map(SerializedNames::of)
+                            .map(ClassModel::storedName)
                             .collect(Collectors.toSet())
                             .equals(names)) {
                         fields.stream()
-                                .filter(field -> SerializedNames.of(field).equals(name))
+                                .filter(field -> ClassModel.storedName(field).equals(name))
                                 .forEach(field -> found.add(hasKotlinDefault(type, field)));
                     }
                 });

@@ -4,7 +4,6 @@ import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
-import io.raftify.replication.types.FinalFields;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.lang.reflect.Array;
@@ -376,10 +375,10 @@ public final class Losses {
         }
         Object probe = model.newInstance();
         model.instanceFields()
-                .forEach(field -> FinalFields.set(field, probe, ReflectionUtils.getField(field, original)));
+                .forEach(field -> ClassModel.setField(field, probe, ReflectionUtils.getField(field, original)));
         boolean equalBefore = areEqual(original, probe);
         model.instanceFields()
-                .forEach(field -> FinalFields.set(
+                .forEach(field -> ClassModel.setField(
                         field,
                         probe,
                         ReflectionUtils.getField(field, Modifier.isTransient(field.getModifiers()) ? copy : original)));

@@ -2,7 +2,6 @@ package io.raftify.replication.encoding.exact;
 
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.SealedTypes;
-import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -94,7 +93,7 @@ public final class ValueChecksum {
             Collection<?> contents = Differences.contents(value);
             if (Differences.isScalar(value)) {
                 found.add(appendExactly(
-                        ofText(name), value instanceof Enum<?> constant ? SerializedNames.of(constant) : value));
+                        ofText(name), value instanceof Enum<?> constant ? ClassModel.storedName(constant) : value));
             } else if (ConvertedValues.isConverted(value)) {
                 pending.add(new Held(name, ConvertedValues.toStored(value.getClass(), value)));
             } else if (contents != null) {
@@ -103,7 +102,7 @@ public final class ValueChecksum {
             } else if (!ClassModel.isJdk(value.getClass())) {
                 FIELDS.get(value.getClass())
                         .forEach(field -> pending.add(
-                                new Held(SerializedNames.of(field), ReflectionUtils.getField(field, value))));
+                                new Held(ClassModel.storedName(field), ReflectionUtils.getField(field, value))));
             }
         }
         return Long.hashCode(found.stream().mapToLong(each -> each).sum());

@@ -3,9 +3,9 @@ package io.raftify.replication.encoding.format;
 import io.raftify.replication.encoding.JacksonTypes;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.kotlin.KotlinTypes;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Converter;
 import io.raftify.replication.types.SealedTypes;
-import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.ValueType.Kind;
@@ -128,7 +128,7 @@ final class EncodableTypes {
                                 ? "the converter " + Converter.of(raw) + " stores " + name(type)
                                         + " as a type that needs a converter itself; use a string, a number or a record"
                                 : null;
-                    case ENUM -> SerializedNames.conflictIn(raw);
+                    case ENUM -> ClassModel.conflictOfStoredNames(raw);
                     case COLLECTION, MAP -> containerProblem(type, raw);
                     case SEALED -> SealedTypes.problemWith(type.resolvable());
                     case HOLDER -> ofState ? null : classProblem(type, raw);

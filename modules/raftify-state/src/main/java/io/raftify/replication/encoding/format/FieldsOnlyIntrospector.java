@@ -3,7 +3,6 @@ package io.raftify.replication.encoding.format;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.raftify.annotation.Formerly;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.SerializedNames;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -50,7 +49,7 @@ final class FieldsOnlyIntrospector extends NopAnnotationIntrospector {
 
     @Override
     public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] constants, String[] names) {
-        return Arrays.stream(constants).map(SerializedNames::of).toArray(String[]::new);
+        return Arrays.stream(constants).map(ClassModel::storedName).toArray(String[]::new);
     }
 
     @Override

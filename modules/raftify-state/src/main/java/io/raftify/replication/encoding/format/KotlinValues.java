@@ -5,8 +5,6 @@ import static io.raftify.replication.encoding.format.MissingProperties.MISSING;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.FinalFields;
-import io.raftify.replication.types.SerializedNames;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.kotlin.ValueClassInits;
 import java.lang.reflect.Field;
@@ -89,7 +87,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
             this.plainData = KotlinTypes.isPlainData(type);
             this.wrapsScalar = wrapsScalar(type);
             this.fields = ClassModel.of(type).treeFields();
-            this.names = fields.stream().map(SerializedNames::of).toList();
+            this.names = fields.stream().map(ClassModel::storedName).toList();
             this.missing = new MissingProperties(type, fields, false);
         }
 
@@ -129,7 +127,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
             Object created = plainData ? ClassModel.of(type).newInstance() : construct(values, context);
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != MISSING) {
-                    FinalFields.set(fields.get(i), created, values[i]);
+                    ClassModel.setField(fields.get(i), created, values[i]);
                 }
             }
             return initialized(created, context);

@@ -5,7 +5,6 @@ import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.schema.KotlinChanges;
 import io.raftify.replication.kotlin.KotlinTypes;
 import io.raftify.replication.types.ClassModel;
-import io.raftify.replication.types.FinalFields;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
 import io.raftify.replication.types.ValueType.Kind;
@@ -80,7 +79,7 @@ public final class Wrappers {
                     + cause.getClass().getName() + "; let it accept the stored values");
         }
         if (type.kind() == Kind.CLASS) {
-            FinalFields.set(field, wrapper, content);
+            ClassModel.setField(field, wrapper, content);
         }
         requireContent(wrapper, content);
         return wrapper;

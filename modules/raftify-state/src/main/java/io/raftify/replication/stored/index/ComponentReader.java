@@ -5,7 +5,7 @@ import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ValueClasses;
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Array;
 import java.util.HashMap;
@@ -58,7 +58,7 @@ sealed interface ComponentReader {
         public String layout() {
             return type.isEnum()
                     ? Stream.of(type.getEnumConstants())
-                            .map(constant -> SerializedNames.of((Enum<?>) constant))
+                            .map(constant -> ClassModel.storedName((Enum<?>) constant))
                             .toList()
                             .toString()
                     : type.getName();

@@ -9,7 +9,7 @@ import io.raftify.replication.stored.keys.KeyOutput;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.ScalarKey;
 import io.raftify.replication.stored.keys.ValueClasses;
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +64,7 @@ public final class IndexFormat {
             places[i] = source.inKey() ? Keys.components(keyType.toClass()).indexOf(field) : IN_VALUE;
             if (!source.inKey()) {
                 inValue.add(Map.entry(
-                        field == null ? "" : SerializedNames.of(field), ComponentReader.of(source.type(), cbor)));
+                        field == null ? "" : ClassModel.storedName(field), ComponentReader.of(source.type(), cbor)));
             }
         }
         record = new ComponentReader.OfRecord(inValue);

@@ -5,7 +5,7 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.kotlin.KotlinTypes;
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -96,7 +96,7 @@ public final class KeyType {
             try {
                 checkOrder(field);
                 components.put(
-                        SerializedNames.of(field),
+                        ClassModel.storedName(field),
                         new KeyType(ResolvableType.forField(field, type), within, new HashSet<>(enclosing)));
             } catch (UnfitValueException | UnfitTypeException unfit) {
                 problems.add(unfit);

@@ -2,7 +2,7 @@ package io.raftify.replication.stored.keys;
 
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.exact.ConvertedValues;
-import io.raftify.replication.types.SerializedNames;
+import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
@@ -39,7 +39,7 @@ public final class Keys {
         @Override
         protected List<String> computeValue(Class<?> type) {
             return Stream.of(type.getEnumConstants())
-                    .map(constant -> SerializedNames.of((Enum<?>) constant))
+                    .map(constant -> ClassModel.storedName((Enum<?>) constant))
                     .toList();
         }
     };
