@@ -33,6 +33,7 @@ class LayersTests {
     private static final String ROOT = "io.raftify.replication";
     private static final String API = "API";
     private static final String ENTRY_POINTS = "entry points";
+    private static final int MAX_ENTRY_POINTS = 5;
     private static final Path VALUE_SOURCES = Path.of("../raftify-state/src/main/java/io/raftify/replication");
     private static final Pattern NAMED_CLASS = Pattern.compile("\\{@code (\\w+)}");
 
@@ -122,12 +123,10 @@ class LayersTests {
             })
     void valuesAreUsedThroughTheClassesThatTheirCommentsName(String part) throws IOException {
         Path comment = VALUE_SOURCES.resolve(part.replace('.', '/')).resolve("package-info.java");
-        List<String> named = NAMED_CLASS
-                .matcher(Files.readString(comment))
-                .results()
-                .map(name -> name.group(1))
-                .toList();
+        String text = Files.readString(comment).split("<p>Entry point", 2)[1];
+        String entryPoints = text.split("<p>", 2)[0];
 
+        assertThat(classesNamedIn(entryPoints)).hasSizeBetween(1, MAX_ENTRY_POINTS);
         assertThat(replication()
                         .filter(type -> !partOf(type).matches("encoding.*|graph|types.*|kotlin"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -135,8 +134,11 @@ class LayersTests {
                         .filter(target -> target.getPackageName().equals(ROOT + "." + part))
                         .map(LayersTests::topLevelName)
                         .distinct())
-                .isNotEmpty()
-                .isSubsetOf(named);
+                .containsExactlyInAnyOrderElementsOf(classesNamedIn(text));
+    }
+
+    private static List<String> classesNamedIn(String comment) {
+        return NAMED_CLASS.matcher(comment).results().map(name -> name.group(1)).toList();
     }
 
     @Test

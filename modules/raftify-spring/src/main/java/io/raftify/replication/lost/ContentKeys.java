@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /**
- * Compares two values by keys that are built from their parts. {@code Differences} is unsafe for objects that another thread is using:
+ * Compares two values by keys that are built from their parts. {@code ValueChecks} is unsafe for objects that another thread is using:
  * it calls {@code hashCode}, loads lazy collections, and reorders a map that is in access order.
  */
 final class ContentKeys {

@@ -42,7 +42,7 @@ import org.springframework.util.ReflectionUtils;
  * absent or lenient. A collection may change its class, and an optional value may be empty where it was {@code null}.
  */
 @NullMarked
-public final class Differences {
+final class Differences {
 
     private static final Set<Object> EMPTY =
             Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
@@ -52,7 +52,7 @@ public final class Differences {
     private record Difference(LossReason reason, String clause) {}
 
     /** The serialized fields of an application's class. */
-    public static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+    static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             return ClassModel.of(type).treeFields().stream()

@@ -194,7 +194,7 @@ public final class Losses {
         }
     }
 
-    /** As {@link Differences#between}. */
+    /** As {@link ValueChecks#differenceBetween}. */
     public @Nullable String difference() {
         return difference;
     }

@@ -3,7 +3,8 @@
  *
  * <p>Entry points: {@code ValueChecks} compares a value with its copy, and rejects it unless a {@code Waiver} is active;
  * {@code InexactValues} reports accepted losses; {@code ValueChecksum} compares values between JVMs; {@code ConvertedValues} runs converters.
- * A comparison returns {@code Losses}, which have a {@code LossReason}.
+ *
+ * <p>A comparison returns {@code Losses}, which have a {@code LossReason}.
  */
 @NullMarked
 package io.raftify.replication.encoding.exact;
