@@ -116,9 +116,7 @@ class ArgumentsChangedTests {
     private static void among(AssertableApplicationContext context, byte[] n2, byte[] n3) {
         node(context).announcedBy("n2", CommandAdmission.BUILD, n2);
         node(context).announcedBy("n3", CommandAdmission.BUILD, n3);
-        node(context)
-                .seenAs(HoldBackTests.with(
-                        true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));
+        node(context).seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true), TestStatus.peer("n3", true))));
     }
 
     private static SingleMemberNode node(AssertableApplicationContext context) {

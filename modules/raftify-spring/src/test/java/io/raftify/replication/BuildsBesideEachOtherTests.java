@@ -79,8 +79,7 @@ class BuildsBesideEachOtherTests {
             node(context).announcedBy("n2", CommandAdmission.BUILD, announced.get(0));
             node(context).announcedBy("n3", CommandAdmission.BUILD, announced.get(0));
             node(context)
-                    .seenAs(HoldBackTests.with(
-                            true, List.of(HoldBackTests.peer("n2", true), HoldBackTests.peer("n3", true))));
+                    .seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true), TestStatus.peer("n3", true))));
             assertThatExceptionOfType(UnsupportedCommandException.class)
                     .isThrownBy(() -> context.getBean(LaterInner.class).add(1, 1))
                     .satisfies(refused -> assertThat(refused.lacking()).containsExactly("n2", "n3"));

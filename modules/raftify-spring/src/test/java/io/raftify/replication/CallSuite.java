@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationContext;
 
 /** Cases that hold for a caller on a member, and, in a subclass annotated {@link OnClient}, for a caller on a client. */
 @NullMarked
-abstract class CallSuite {
+public abstract class CallSuite {
 
     @Target(ElementType.TYPE)
     @Retention(RetentionPolicy.RUNTIME)
@@ -37,7 +37,7 @@ abstract class CallSuite {
     }
 
     /** The context in which the commands and queries of the caller's beans run. */
-    static ApplicationContext member(ApplicationContext caller) {
+    public static ApplicationContext member(ApplicationContext caller) {
         LoopbackMember remote = caller.getBeanProvider(LoopbackMember.class).getIfAvailable();
         return remote == null ? caller : remote.context();
     }

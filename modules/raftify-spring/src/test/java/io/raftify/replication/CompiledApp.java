@@ -30,7 +30,7 @@ import org.springframework.util.ClassUtils;
 
 /** One version of an application, compiled from the members of its class {@code shop.App} into a class loader of its own. */
 @NullMarked
-final class CompiledApp {
+public final class CompiledApp {
 
     private static final String IMPORTS =
             "package shop; import java.util.*; import java.util.concurrent.atomic.*; import java.math.*; import io.raftify.annotation.*; import io.raftify.convert.*; import io.raftify.replication.*;";
@@ -38,11 +38,11 @@ final class CompiledApp {
     private final ClassLoader loader;
 
     /** Registers the converters with these simple names. */
-    CompiledApp(Path parent, String members, String... converters) throws IOException {
+    public CompiledApp(Path parent, String members, String... converters) throws IOException {
         this(parent, List.of(), members, converters);
     }
 
-    CompiledApp(Path parent, List<Path> jars, String members, String... converters) throws IOException {
+    public CompiledApp(Path parent, List<Path> jars, String members, String... converters) throws IOException {
         Path directory = compile(parent, "App", IMPORTS + "public class App {" + members + "}", jars);
         Files.writeString(
                 Files.createDirectory(directory.resolve("META-INF")).resolve("spring.factories"),
@@ -57,7 +57,7 @@ final class CompiledApp {
     }
 
     /** Compiles one source file into a jar. */
-    static Path jar(Path parent, String name, String source) throws IOException {
+    public static Path jar(Path parent, String name, String source) throws IOException {
         Path jar = parent.resolve(name + ".jar");
         String classes = compile(parent, name, source, List.of()).toString();
         assertThat(java.util.spi.ToolProvider.findFirst("jar")
@@ -89,21 +89,21 @@ final class CompiledApp {
         return directory;
     }
 
-    Class<?> type(String name) {
+    public Class<?> type(String name) {
         return ClassUtils.resolveClassName("shop.App$" + name, loader);
     }
 
-    ApplicationContextRunner context(String... beans) {
+    public ApplicationContextRunner context(String... beans) {
         return ReplicationTestSupport.context(Stream.of(beans).map(this::type).toArray(Class<?>[]::new))
                 .withClassLoader(loader);
     }
 
     /** Starts a member with one bean, at the highest format level. */
-    void run(String bean, ThrowingConsumer<Running> test) {
+    public void run(String bean, ThrowingConsumer<Running> test) {
         run(context(bean), bean, test);
     }
 
-    void run(ApplicationContextRunner runner, String bean, ThrowingConsumer<Running> test) {
+    public void run(ApplicationContextRunner runner, String bean, ThrowingConsumer<Running> test) {
         runner.run(context -> {
             SingleMemberNode node = CallSuite.member(context).getBean(SingleMemberNode.class);
             node.setFormatLevel(FormatFeature.highestLevel());
@@ -112,19 +112,19 @@ final class CompiledApp {
     }
 
     /** Calls a static method of a class. */
-    Object call(String type, String method, Object... arguments) {
+    public Object call(String type, String method, Object... arguments) {
         return Objects.requireNonNullElse(
                 ReflectionTestUtils.<Object>invokeMethod(type(type), method, arguments), "nothing");
     }
 
-    record Running(ApplicationContext context, SingleMemberNode node, Object bean) {
-        Object call(String method, Object... arguments) {
+    public record Running(ApplicationContext context, SingleMemberNode node, Object bean) {
+        public Object call(String method, Object... arguments) {
             return Objects.requireNonNullElse(
                     ReflectionTestUtils.<Object>invokeMethod(bean, method, arguments), "nothing");
         }
 
         /** The digests by which members compare their state. */
-        List<String> digests() {
+        public List<String> digests() {
             return new StateDigests(CallSuite.member(context)
                             .getBean(ReplicatedBeans.class)
                             .parts()

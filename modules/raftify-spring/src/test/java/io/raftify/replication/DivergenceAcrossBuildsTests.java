@@ -108,11 +108,11 @@ class DivergenceAcrossBuildsTests {
             node.announcedBy(peer, CommandAdmission.BUILD, build);
             node.announcedBy(peer, DivergenceWatch.PART, other);
         }
-        node.seenAs(HoldBackTests.with(true, List.of(peer("n2"), peer("n3"))));
+        node.seenAs(TestStatus.with(true, List.of(peer("n2"), peer("n3"))));
     }
 
     private static PeerStatus peer(String name) {
-        return HoldBackTests.peer(name, true);
+        return TestStatus.peer(name, true);
     }
 
     private static byte[] digestsOfAnotherState() {

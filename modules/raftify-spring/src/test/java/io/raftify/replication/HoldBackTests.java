@@ -2,6 +2,8 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.TestStatus.peer;
+import static io.raftify.replication.TestStatus.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -10,9 +12,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.PeerStatus;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.node.Role;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.admission.CommandAdmission;
@@ -242,45 +242,6 @@ public class HoldBackTests {
 
     private static UnaryOperator<NodeStatus> withPeers(boolean caughtUp, boolean n2Heard, boolean n3Heard) {
         return with(caughtUp, List.of(peer("n2", n2Heard), peer("n3", n3Heard)));
-    }
-
-    public static UnaryOperator<NodeStatus> with(boolean caughtUp, List<PeerStatus> peers) {
-        return status -> new NodeStatus(
-                status.nodeId(),
-                status.clusterName(),
-                status.role(),
-                status.term(),
-                status.leaderId(),
-                status.firstIndex(),
-                status.lastIndex(),
-                status.commitIndex(),
-                status.appliedIndex(),
-                status.snapshotIndex(),
-                status.snapshotFailures(),
-                status.snapshotFailure(),
-                status.elections(),
-                caughtUp,
-                peers,
-                status.storage(),
-                status.failure(),
-                status.parked());
-    }
-
-    public static PeerStatus peer(String name, boolean heard) {
-        return new PeerStatus(
-                name,
-                true,
-                name + ":9090",
-                heard,
-                heard ? Role.FOLLOWER : null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
     }
 
     static class Counter {

@@ -234,7 +234,7 @@ class LibraryBeanTests {
 
     private static SingleMemberNode withPeer(ApplicationContext context) {
         SingleMemberNode node = context.getBean(SingleMemberNode.class);
-        node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
+        node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
         return node;
     }
 

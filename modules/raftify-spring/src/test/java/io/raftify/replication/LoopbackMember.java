@@ -38,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
  * because it belongs to a later module; the tests of the test kit use the real one.
  */
 @NullMarked
-final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implements CallOrigin, AutoCloseable {
+public final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implements CallOrigin, AutoCloseable {
 
     private final CallScopes scopes = new CallScopes();
 
@@ -52,7 +52,7 @@ final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase implement
     private final ClusterConnection connection;
 
     /** A client whose member has the same beans. */
-    static ApplicationContextRunner client(Class<?>... beans) {
+    public static ApplicationContextRunner client(Class<?>... beans) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withUserConfiguration(ReplicationConfiguration.class)

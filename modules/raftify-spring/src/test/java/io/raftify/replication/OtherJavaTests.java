@@ -90,7 +90,7 @@ class OtherJavaTests {
         SingleMemberNode node = context.getBean(SingleMemberNode.class);
         node.announcedBy("n2", CommandAdmission.BUILD, node.announced("n1", CommandAdmission.BUILD));
         node.announcedBy("n2", CommandAdmission.JAVA, PeerNames.toBytes(there));
-        node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
+        node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
     }
 
     record Appointment(

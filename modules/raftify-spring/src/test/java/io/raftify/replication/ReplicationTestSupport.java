@@ -27,7 +27,7 @@ public final class ReplicationTestSupport {
     }
 
     /** The context with that level of the startup check. */
-    static ApplicationContextRunner checking(DeterminismCheck level, ApplicationContextRunner context) {
+    public static ApplicationContextRunner checking(DeterminismCheck level, ApplicationContextRunner context) {
         return context.withBean(
                 "level",
                 ReplicationSettings.class,
@@ -60,17 +60,17 @@ public final class ReplicationTestSupport {
     }
 
     /** Settings that allow the stored data of these fields to be dropped. */
-    static Supplier<HistorySettings> discarding(String... fields) {
+    public static Supplier<HistorySettings> discarding(String... fields) {
         return () -> new HistorySettings(null, 0, Set.of(fields), Duration.ZERO);
     }
 
     /** The commands in the log. */
-    static List<CommandEnvelope> commands(SingleMemberNode node) {
+    public static List<CommandEnvelope> commands(SingleMemberNode node) {
         return node.entries().stream().map(ReplicationTestSupport::parse).toList();
     }
 
     /** As a member gets it that was not there when it was proposed. */
-    static CommittedCommand committed(long index, byte[] entry) {
+    public static CommittedCommand committed(long index, byte[] entry) {
         return new CommittedCommand(index, 1, 1_000, "0-1-" + index, "n2", entry);
     }
 

@@ -48,6 +48,7 @@ import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.description.annotation.AnnotationDescription;
 import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
+import net.bytebuddy.dynamic.scaffold.TypeValidation;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -56,10 +57,10 @@ import org.springframework.util.ReflectionUtils;
 
 /** The places where an application declares a type whose values another version of it reads. */
 @NullMarked
-final class TypePositions {
+public final class TypePositions {
 
     /** Of the field or command. */
-    static final String NAME = "subject";
+    public static final String NAME = "subject";
 
     private static final CborFormat FORMAT = new CborFormat();
     private static final CommandCodec CODEC = new CborCommandCodec(FORMAT);
@@ -68,7 +69,7 @@ final class TypePositions {
     private TypePositions() {}
 
     /** One version of the application. */
-    interface Version {
+    public interface Version {
 
         Data write(Object value) throws Refused;
 
@@ -76,30 +77,30 @@ final class TypePositions {
     }
 
     /** A snapshot with its tables, an entry or an outcome. */
-    record Data(ByteString bytes, Map<String, List<Map.Entry<byte[], byte[]>>> tables) {}
+    public record Data(ByteString bytes, Map<String, List<Map.Entry<byte[], byte[]>>> tables) {}
 
-    static final class Refused extends Exception {
+    public static final class Refused extends Exception {
 
         private static final long serialVersionUID = 1L;
 
-        Refused(@Nullable String message) {
+        public Refused(@Nullable String message) {
             super(message, null, false, false);
         }
     }
 
-    record Box<T>(T value) {}
+    public record Box<T>(T value) {}
 
-    static final class Cell<T> {
+    public static final class Cell<T> {
 
-        @Nullable T value;
+        public @Nullable T value;
     }
 
-    static final class TransientCell<T> {
+    public static final class TransientCell<T> {
 
-        transient @Nullable T value;
+        public transient @Nullable T value;
     }
 
-    enum Position {
+    public enum Position {
         FIELD,
         COMPONENT,
         CLASS_FIELD,
@@ -113,7 +114,7 @@ final class TypePositions {
         ARGUMENT_KEY,
         RESULT;
 
-        boolean allows(ResolvableType type) {
+        public boolean allows(ResolvableType type) {
             if (type.toClass().isPrimitive() && this != FIELD && this != ARGUMENT && this != RESULT) {
                 return false;
             }
@@ -129,7 +130,7 @@ final class TypePositions {
             }
         }
 
-        Version declare(ResolvableType type) {
+        public Version declare(ResolvableType type) {
             ResolvableType number = ResolvableType.forClass(Long.class);
             ResolvableType box = generic(Box.class, type);
             return switch (this) {
@@ -271,7 +272,7 @@ final class TypePositions {
         }
     }
 
-    static ReplicatedMethod command(ResolvableType type) {
+    public static ReplicatedMethod command(ResolvableType type) {
         return new ReplicatedMethod(
                 NAME,
                 1,
@@ -302,7 +303,9 @@ final class TypePositions {
                     .filter(URLClassLoader.class::isInstance)
                     .findFirst()
                     .orElse(TypePositions.class.getClassLoader());
+            // Only reflection uses the field, so its type may be private to the package of a test.
             Class<?> beanClass = new ByteBuddy()
+                    .with(TypeValidation.DISABLED)
                     .subclass(Object.class)
                     .name(TypePositions.class.getName() + "$Bean" + BEANS.incrementAndGet())
                     .defineField(NAME, describe(type), stored ? Modifier.FINAL : 0)

@@ -8,10 +8,10 @@ import io.raftify.annotation.LeaderEffect;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.replication.HoldBackTests;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.RetiredBean;
 import io.raftify.replication.Script;
+import io.raftify.replication.TestStatus;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Instant;
 import java.util.List;
@@ -79,7 +79,7 @@ class ScheduleDeploymentTests {
         version(cron)
                 .run(peer -> node.announcedBy(
                         "n2", "tasks", peer.getBean(SingleMemberNode.class).announced("n1", "tasks")));
-        node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
+        node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
     }
 
     private static PendingTimers.TaskDetails report(ApplicationContext context) {

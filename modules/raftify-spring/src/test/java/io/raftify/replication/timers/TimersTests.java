@@ -14,12 +14,12 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandCodec;
-import io.raftify.replication.HoldBackTests;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.RetiredBean;
 import io.raftify.replication.RetiredCommand;
 import io.raftify.replication.Script;
+import io.raftify.replication.TestStatus;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.testnode.SingleMemberNode;
 import java.nio.charset.StandardCharsets;
@@ -281,7 +281,7 @@ class TimersTests {
         runner.run(peer -> context(Script.class).run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             // As just after a restart: listeners run on another thread, and may not have been told yet.
-            node.seenAs(HoldBackTests.with(true, List.of(HoldBackTests.peer("n2", true))));
+            node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
             node.announcedQuietlyBy(
                     "n2",
                     CommandAdmission.BUILD,
