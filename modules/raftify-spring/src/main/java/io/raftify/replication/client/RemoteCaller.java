@@ -228,27 +228,26 @@ final class RemoteCaller {
         }
 
         private @Nullable Object read(Answer answer) throws Exception {
-            try {
-                CommandOutcome outcome = OutcomeReader.parse(answer.getOutcome().toByteArray(), position);
-                long index = outcome.getIndex();
-                if (index >= request.getMinIndex()) {
-                    cluster.seen(index);
-                } else if (index >= sessionIndex) {
-                    cluster.rewind(request.getMinIndex(), index);
-                } else {
-                    throw new ReadUnavailableException(
-                            "The " + method + " cannot be answered: the session token is at index " + sessionIndex
-                                    + ", but the cluster only at " + index + ". Begin a new session.");
-                }
-                return reader.value(method.signature(), outcome, null);
-            } catch (OutcomeUnknownException unreadable) {
-                if (method.isCommand()) {
-                    throw unreadable;
-                }
-                String why = String.valueOf(unreadable.getMessage());
-                throw new ReadUnavailableException("The result of the " + method + " cannot be read by this client"
-                        + why.substring(Math.max(0, why.indexOf(": "))) + " Deploy a client with the members' types.");
+            OutcomeReader.Unreadable failure = method.isCommand()
+                    ? OutcomeReader.Unreadable.APPLIED
+                    : (event, reason, cause) -> unreadableResult(reason);
+            CommandOutcome outcome = OutcomeReader.parse(answer.getOutcome().toByteArray(), position, failure);
+            long index = outcome.getIndex();
+            if (index >= request.getMinIndex()) {
+                cluster.seen(index);
+            } else if (index >= sessionIndex) {
+                cluster.rewind(request.getMinIndex(), index);
+            } else {
+                throw new ReadUnavailableException(
+                        "The " + method + " cannot be answered: the session token is at index " + sessionIndex
+                                + ", but the cluster only at " + index + ". Begin a new session.");
             }
+            return reader.value(method.signature(), outcome, null, failure);
+        }
+
+        private ReadUnavailableException unreadableResult(String reason) {
+            return new ReadUnavailableException("The result of the " + method + " cannot be read by this client: "
+                    + reason + " Deploy a client with the members' types.");
         }
 
         private RuntimeException failed(RuntimeException why) {

@@ -2,6 +2,7 @@ package io.raftify.replication.outcome;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.RaftException;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -15,6 +16,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns what came back from the log into what a caller gets. */
 public final class OutcomeReader {
+
+    /** Creates the exception for an outcome that cannot be read. */
+    @FunctionalInterface
+    public interface Unreadable {
+
+        /** For the caller of a command, which has been applied. */
+        Unreadable APPLIED = (event, reason, cause) -> {
+            OutcomeUnknownException unknown = new OutcomeUnknownException(event + reason);
+            if (cause != null) {
+                unknown.initCause(cause);
+            }
+            return unknown;
+        };
+
+        /**
+         * Creates the exception.
+         *
+         * @param event begins the message for the caller of a command
+         * @param reason a clause that also holds for a query
+         */
+        RaftException describe(String event, String reason, @Nullable Throwable cause);
+    }
 
     private final Codecs codecs;
     private final WrittenForms forms = new WrittenForms();
@@ -30,12 +53,19 @@ public final class OutcomeReader {
      * @throws OutcomeUnknownException if it cannot be read
      */
     public static CommandOutcome parse(byte[] bytes, @Nullable SessionPosition position) {
+        return parse(bytes, position, Unreadable.APPLIED);
+    }
+
+    /** Reads the envelope, and lets the caller describe a failure. */
+    public static CommandOutcome parse(byte[] bytes, @Nullable SessionPosition position, Unreadable failure) {
         CommandOutcome outcome;
         try {
             outcome = CommandOutcome.parseFrom(bytes);
         } catch (InvalidProtocolBufferException broken) {
-            throw new OutcomeUnknownException(
-                    "The command was applied, but its outcome cannot be read: " + broken.getMessage());
+            throw failure.describe(
+                    "The command was applied, but its outcome cannot be read: ",
+                    String.valueOf(broken.getMessage()),
+                    null);
         }
         if (position != null) {
             position.seen(outcome.getIndex());
@@ -51,6 +81,13 @@ public final class OutcomeReader {
      */
     public @Nullable Object value(ReplicatedMethod method, CommandOutcome outcome, @Nullable Throwable thrown)
             throws Exception {
+        return value(method, outcome, thrown, Unreadable.APPLIED);
+    }
+
+    /** Returns the method's value or throws its exception, and lets the caller describe a failure to read the value. */
+    public @Nullable Object value(
+            ReplicatedMethod method, CommandOutcome outcome, @Nullable Throwable thrown, Unreadable failure)
+            throws Exception {
         if (outcome.hasException()) {
             throw BusinessExceptions.tell(method, outcome.getException(), thrown);
         }
@@ -65,20 +102,21 @@ public final class OutcomeReader {
                         outcome.getValue().toByteArray());
             } catch (IllegalArgumentException ofAnotherVersion) {
 
-                throw new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
-                        + writtenBy(method, outcome) + ofAnotherVersion.getMessage());
+                throw failure.describe(
+                        cannotBeRead(method), writtenBy(method, outcome) + ofAnotherVersion.getMessage(), null);
             }
         }
         if (!problem.isEmpty() && !codecs.acceptsResult(method, problem)) {
             return inWrittenOrder(method, outcome)
-                    .orElseThrow(() -> new OutcomeUnknownException(
-                            "The " + method + " was applied, but its outcome cannot be read: " + problem + "."));
+                    .orElseThrow(() -> failure.describe(cannotBeRead(method), problem + ".", null));
         }
         CommandCodec codec = codecs.find(outcome.getCodec());
         if (codec == null) {
-            throw new OutcomeUnknownException(
-                    "The " + method + " was applied, but its result was written by the codec '" + outcome.getCodec()
-                            + "', which this member does not have.");
+            throw failure.describe(
+                    "The " + method + " was applied, but ",
+                    "its result was written by the codec '" + outcome.getCodec()
+                            + "', which this member does not have.",
+                    null);
         }
         byte[] value = outcome.getValue().toByteArray();
         boolean own = outcome.getResultForm() == forms.of(method.resultType(), codec.id());
@@ -90,11 +128,10 @@ public final class OutcomeReader {
                     ? cbor.decodeResultOfAnotherForm(method, value, outcome.getResultForm())
                     : codec.decodeResultOfAnotherForm(method, value);
         } catch (IllegalArgumentException unreadable) {
-            OutcomeUnknownException unknown =
-                    new OutcomeUnknownException("The " + method + " was applied, but its outcome cannot be read: "
-                            + (own ? "" : writtenBy(method, outcome)) + unreadable.getMessage());
-            unknown.initCause(unreadable);
-            throw unknown;
+            throw failure.describe(
+                    cannotBeRead(method),
+                    (own ? "" : writtenBy(method, outcome)) + unreadable.getMessage(),
+                    unreadable);
         }
     }
 
@@ -104,6 +141,10 @@ public final class OutcomeReader {
                         && outcome.getResultForm() == forms.of(method.resultType(), cbor.id())
                 ? cbor.decodeResultInWrittenOrder(method, outcome.getValue().toByteArray())
                 : Optional.empty();
+    }
+
+    private static String cannotBeRead(ReplicatedMethod method) {
+        return "The " + method + " was applied, but its outcome cannot be read: ";
     }
 
     private static String writtenBy(ReplicatedMethod method, CommandOutcome outcome) {
