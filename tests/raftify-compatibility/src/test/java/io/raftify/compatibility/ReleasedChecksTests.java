@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * release that started such a bean lists the refusal in {@value #REFUSALS}, as {@code regular expression | reason}.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ReleasedChecksTests {
 
     private static final String REFUSALS = "refused-beans.txt";
