@@ -100,16 +100,18 @@ final class JRaftConsensus implements Consensus {
             public boolean setTermAndVotedFor(long term, PeerId peer) {
                 // A candidate stores a vote for itself first, and steps down if that fails.
                 boolean stands = peerId.equals(peer);
-                if (stands
-                        && node.getCurrentConf().size() == 1
-                        && !parts.replica().mayLeadAlone()) {
+                boolean standsAlone = stands && node.getCurrentConf().size() == 1;
+                if (standsAlone && !parts.replica().mayLeadAlone()) {
                     return false;
                 }
                 boolean stored = super.setTermAndVotedFor(term, peer);
                 if (stored && stands) {
                     parts.replica().electionStarted(term);
                 }
-                return stored;
+                // The vote can time out while the candidate waits for its log. The engine would still count the vote of
+                // an only voter, and throw.
+                boolean timedOut = standsAlone && role() != Role.CANDIDATE;
+                return stored && !timedOut;
             }
         };
         this.lease = new LeaderLease(

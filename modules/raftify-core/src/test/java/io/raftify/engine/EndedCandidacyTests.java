@@ -1,0 +1,77 @@
+package io.raftify.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.core.Elections;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import io.raftify.member.TestCluster;
+import io.raftify.member.consensus.Consensus;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A candidate releases the engine's lock while it waits for its log. If that takes an election timeout, it becomes a follower again. */
+@NullMarked
+@Tag("extended")
+class EndedCandidacyTests {
+
+    private final AtomicBoolean endsNextCandidacy = new AtomicBoolean();
+
+    @Test
+    void onlyVoterStartsAlthoughItsFirstCandidacyTimesOut(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.of(1, directory).withEngines(this::engine)) {
+            endsNextCandidacy.set(true);
+            TestCluster.Member founder = cluster.startAll().leader();
+            assertThat(endsNextCandidacy).isFalse();
+            founder.write("after the first start");
+            cluster.stop(founder.name);
+
+            endsNextCandidacy.set(true);
+            TestCluster.Member restarted = cluster.start(founder.name);
+            assertThat(endsNextCandidacy).isFalse();
+            restarted.write("after the restart");
+
+            assertThat(restarted.read()).containsExactly("after the first start", "after the restart");
+        }
+    }
+
+    private Consensus engine(Consensus.Parts parts) {
+        Consensus engine = JRaftNodeProvider.parts().engines().create(parts);
+        try {
+            NodeImpl node = (NodeImpl) field(JRaftConsensus.class, "node").get(engine);
+            field(NodeImpl.class, "writeLock").set(node, endingCandidacy(node));
+        } catch (ReflectiveOperationException anotherEngine) {
+            throw new IllegalStateException(anotherEngine);
+        }
+        return engine;
+    }
+
+    /** Steps down in the same term, as the vote timer does, at the moment when the candidate has released the lock. */
+    private Lock endingCandidacy(NodeImpl node) {
+        Lock lock = EngineInternals.writeLock(node);
+        return (Lock) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Lock.class}, (proxy, method, arguments) -> {
+                    boolean ends = method.getName().equals("unlock")
+                            && node.getNodeState() == State.STATE_CANDIDATE
+                            && endsNextCandidacy.getAndSet(false);
+                    Object result = method.invoke(lock, arguments);
+                    if (ends) {
+                        Elections.startTimer(node);
+                    }
+                    return result;
+                });
+    }
+
+    private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
+        Field field = owner.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}
