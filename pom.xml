@@ -24,9 +24,10 @@
     <module>modules/raftify-asm</module>
     <module>modules/raftify-core</module>
     <module>modules/raftify-client</module>
+    <!-- It precedes the log stores, because the longest path of the build leads through it. -->
+    <module>modules/raftify-state</module>
     <module>modules/raftify-rocksdb</module>
     <module>modules/raftify-lmdb</module>
-    <module>modules/raftify-state</module>
     <module>modules/raftify-spring</module>
     <module>raftify-autoconfigure</module>
     <module>modules/raftify-test</module>

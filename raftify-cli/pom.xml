@@ -12,7 +12,7 @@
 
   <properties>
     <!-- The tests mostly wait for members, and the compatibility tests wait for this module. -->
-    <forkCount>3</forkCount>
+    <forkCount>2</forkCount>
     <!-- describe, verify and migrate support every store -->
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <version-resource.phase>process-resources</version-resource.phase>

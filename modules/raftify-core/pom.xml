@@ -82,7 +82,7 @@
           <!-- three members with 80 MB of state each, their logs and their snapshots, in one JVM -->
           <argLine>@{argLine} -Xmx2g</argLine>
           <!-- tests of members wait most of the time: for elections, deadlines, disks -->
-          <forkCount>3</forkCount>
+          <forkCount>4</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -14,6 +14,8 @@
   <properties>
     <!-- This module is built last, so it has the machine to itself. -->
     <forkCount>2</forkCount>
+    <!-- The longest classes, StoredTablesDataTests and TasksUpgradeTests, then start early and do not run alone at the end. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
