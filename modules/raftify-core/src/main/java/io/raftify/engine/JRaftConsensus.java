@@ -100,18 +100,14 @@ final class JRaftConsensus implements Consensus {
             public boolean setTermAndVotedFor(long term, PeerId peer) {
                 // A candidate stores a vote for itself first, and steps down if that fails.
                 boolean stands = peerId.equals(peer);
-                boolean standsAlone = stands && node.getCurrentConf().size() == 1;
-                if (standsAlone && !parts.replica().mayLeadAlone()) {
+                if (stands && node.getCurrentConf().size() == 1 && !mayElectItself()) {
                     return false;
                 }
                 boolean stored = super.setTermAndVotedFor(term, peer);
                 if (stored && stands) {
                     parts.replica().electionStarted(term);
                 }
-                // The vote can time out while the candidate waits for its log. The engine would still count the vote of
-                // an only voter, and throw.
-                boolean timedOut = standsAlone && role() != Role.CANDIDATE;
-                return stored && !timedOut;
+                return stored;
             }
         };
         this.lease = new LeaderLease(
@@ -140,6 +136,11 @@ final class JRaftConsensus implements Consensus {
                 .setGroupId(node.getGroupId())
                 .setServerId(peerId.toString())
                 .build();
+    }
+
+    /** A vote can time out while the candidate waits for its log. The engine would still count the vote of an only voter, and throw. */
+    private boolean mayElectItself() {
+        return parts.replica().mayLeadAlone() && role() == Role.CANDIDATE;
     }
 
     /** Answers as the engine does when its log is busy; the leader retries after a heartbeat interval. */
