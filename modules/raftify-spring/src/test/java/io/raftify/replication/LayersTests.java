@@ -119,7 +119,8 @@ class LayersTests {
                 "graph",
                 "types",
                 "types.kotlin",
-                "kotlin"
+                "kotlin",
+                "hash"
             })
     void valuesAreUsedThroughTheClassesThatTheirCommentsName(String part) throws IOException {
         Path comment = VALUE_SOURCES.resolve(part.replace('.', '/')).resolve("package-info.java");
@@ -128,7 +129,7 @@ class LayersTests {
 
         assertThat(classesNamedIn(entryPoints)).hasSizeBetween(1, MAX_ENTRY_POINTS);
         assertThat(replication()
-                        .filter(type -> !partOf(type).matches("encoding.*|graph|types.*|kotlin"))
+                        .filter(type -> !partOf(type).matches("encoding.*|graph|types.*|kotlin|hash"))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                         .filter(target -> target.getPackageName().equals(ROOT + "." + part))
