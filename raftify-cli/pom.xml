@@ -11,8 +11,6 @@
   <description>Shows and changes a cluster through the actuator of any member</description>
 
   <properties>
-    <!-- The tests mostly wait for members, and the compatibility tests wait for this module. -->
-    <forkCount>2</forkCount>
     <!-- describe, verify and migrate support every store -->
     <allowed.here>org.rocksdb:rocksdbjni</allowed.here>
     <version-resource.phase>process-resources</version-resource.phase>
