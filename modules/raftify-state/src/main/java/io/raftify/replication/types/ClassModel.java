@@ -40,6 +40,7 @@ public final class ClassModel {
     private final List<Field> instanceFields;
     private final List<Field> stateFields;
     private final List<Field> treeFields;
+    private final List<Field> accessibleTreeFields;
     private final List<Field> components;
     private final SingletonSupplier<Optional<Constructor<?>>> constructor = SingletonSupplier.of(this::findConstructor);
     private final SingletonSupplier<Boolean> hasEquals;
@@ -56,6 +57,8 @@ public final class ClassModel {
         treeFields = stateFields.stream()
                 .filter(field -> !Modifier.isTransient(field.getModifiers()))
                 .toList();
+        accessibleTreeFields =
+                treeFields.stream().filter(Field::trySetAccessible).toList();
         components = type.isRecord()
                 ? Stream.of(type.getRecordComponents())
                         .flatMap(component -> instanceFields.stream()
@@ -147,6 +150,11 @@ public final class ClassModel {
     /** The fields that a tree holds, as an argument or a stored value is one. */
     public List<Field> treeFields() {
         return treeFields;
+    }
+
+    /** The {@link #treeFields}, without those of a closed module. */
+    public List<Field> accessibleTreeFields() {
+        return accessibleTreeFields;
     }
 
     /** The fields of a record, in the order of its constructor; empty for a class. */

@@ -51,16 +51,6 @@ final class Differences {
 
     private record Difference(LossReason reason, String clause) {}
 
-    /** The serialized fields of an application's class. */
-    static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            return ClassModel.of(type).treeFields().stream()
-                    .filter(Field::trySetAccessible)
-                    .toList();
-        }
-    };
-
     /** Objects whose comparison is in progress, which ends a cycle. */
     private @Nullable Set<Object> enclosing;
 
@@ -186,7 +176,7 @@ final class Differences {
             losses.compareObjects(original, copy);
         }
         Difference difference = null;
-        for (Field field : FIELDS.get(original.getClass())) {
+        for (Field field : ClassModel.of(original.getClass()).accessibleTreeFields()) {
             Object before = ReflectionUtils.getField(field, original);
             Object after = ReflectionUtils.getField(field, copy);
             if (difference == null && !cachesHashCode(field, before, after, copy)) {
@@ -301,7 +291,7 @@ final class Differences {
             }
             return hash;
         }
-        for (Field field : FIELDS.get(value.getClass())) {
+        for (Field field : ClassModel.of(value.getClass()).accessibleTreeFields()) {
             hash = 31 * hash + hash(ReflectionUtils.getField(field, value), levels - 1);
         }
         return hash;

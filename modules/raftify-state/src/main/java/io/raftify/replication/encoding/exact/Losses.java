@@ -188,8 +188,8 @@ public final class Losses {
             parts.addAll(contents);
             parts.addAll(value instanceof Map<?, ?> map ? map.keySet() : List.of());
         } else {
-            Differences.FIELDS
-                    .get(value.getClass())
+            ClassModel.of(value.getClass())
+                    .accessibleTreeFields()
                     .forEach(field -> parts.add(ReflectionUtils.getField(field, value)));
         }
     }

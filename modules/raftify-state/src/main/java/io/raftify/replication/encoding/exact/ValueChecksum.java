@@ -35,8 +35,7 @@ public final class ValueChecksum {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return ClassModel.of(type).treeFields().stream()
-                    .filter(Field::trySetAccessible)
+            return ClassModel.of(type).accessibleTreeFields().stream()
                     .sorted(Comparator.comparing(Field::getName))
                     .toList();
         }

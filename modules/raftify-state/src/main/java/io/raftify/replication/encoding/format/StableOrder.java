@@ -3,7 +3,6 @@ package io.raftify.replication.encoding.format;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.TypeFold;
 import io.raftify.replication.types.ValueType;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -108,8 +107,7 @@ public final class StableOrder {
         return switch (HASHES.get(value.getClass())) {
             case IDENTITY -> true;
             case OF_COMPONENTS ->
-                ClassModel.of(value.getClass()).treeFields().stream()
-                        .filter(Field::trySetAccessible)
+                ClassModel.of(value.getClass()).accessibleTreeFields().stream()
                         .anyMatch(field -> hasIdentityHash(ReflectionUtils.getField(field, value)));
             case OTHER -> ClassModel.isJdk(value.getClass()) && holdsIdentityHash(value);
         };
