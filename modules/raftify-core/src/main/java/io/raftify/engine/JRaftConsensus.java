@@ -438,7 +438,6 @@ final class JRaftConsensus implements Consensus {
     public void lead() {
         Elections.raiseTerm(node, RecoveryTerm.atLeast(storedTerm()));
         Configuration alone = new Configuration(List.of(self));
-        long lastIndex = state().lastIndex();
         boolean changes = !state().members().equals(EngineNames.membership(alone));
         long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         Status reset = node.resetPeers(alone);
@@ -451,8 +450,11 @@ final class JRaftConsensus implements Consensus {
                     "Recovery rejected: " + reset.getErrorMsg() + ". Restart this member and try again.");
         }
         // The engine has changed the membership only in memory. It is stored when this member becomes the leader.
+        // An entry of an earlier term proves nothing, because an only voter may have elected itself with its old
+        // learners.
+        long termOfReset = storedTerm();
         stand();
-        while (changes && storedIndex() <= lastIndex) {
+        while (changes && termAt(storedIndex()) < termOfReset) {
             pauseRecovery(deadline);
         }
     }

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import io.raftify.member.TestCluster;
 import io.raftify.member.consensus.Consensus;
-import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,14 +42,7 @@ class EndedCandidacyTests {
     }
 
     private Consensus engine(Consensus.Parts parts) {
-        Consensus engine = JRaftNodeProvider.parts().engines().create(parts);
-        try {
-            NodeImpl node = (NodeImpl) field(JRaftConsensus.class, "node").get(engine);
-            field(NodeImpl.class, "writeLock").set(node, endingCandidacy(node));
-        } catch (ReflectiveOperationException anotherEngine) {
-            throw new IllegalStateException(anotherEngine);
-        }
-        return engine;
+        return EngineLocks.engineWith(parts, this::endingCandidacy);
     }
 
     /** Steps down in the same term, as the vote timer does, at the moment when the candidate has released the lock. */
@@ -67,11 +59,5 @@ class EndedCandidacyTests {
                     }
                     return result;
                 });
-    }
-
-    private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
-        Field field = owner.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }
