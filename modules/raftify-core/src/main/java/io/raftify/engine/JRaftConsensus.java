@@ -452,7 +452,7 @@ final class JRaftConsensus implements Consensus {
         // The engine has changed the membership only in memory. It is stored when this member becomes the leader.
         // An entry of an earlier term proves nothing, because an only voter may have elected itself with its old
         // learners.
-        long termOfReset = storedTerm();
+        long termOfReset = Elections.currentTerm(node);
         stand();
         while (changes && termAt(storedIndex()) < termOfReset) {
             pauseRecovery(deadline);

@@ -34,6 +34,11 @@ public final class Elections {
         node.increaseTermTo(node.getCurrentTerm(), new Status());
     }
 
+    /** Returns the term in memory. It is higher than the stored term if the disk has failed to store it. */
+    public static long currentTerm(NodeImpl node) {
+        return node.getCurrentTerm();
+    }
+
     /** Stores the term and becomes a follower in it. Does nothing if the current term is higher. */
     public static void raiseTerm(NodeImpl node, long term) {
         node.increaseTermTo(term, new Status());

@@ -1,6 +1,7 @@
 package io.raftify.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.core.Elections;
@@ -26,16 +27,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An only voter can elect itself just before a recovery replaces its membership. That election stores the old membership once more. */
+/** A recovery changes the membership in memory first. It must not report success before that membership is stored. */
 @NullMarked
 @Tag("slow")
-class ElectionDuringRecoveryTests {
+class RecoveredMembershipTests {
 
     private final Map<String, Consensus> engines = new ConcurrentHashMap<>();
     private final AtomicBoolean electsBeforeReset = new AtomicBoolean();
 
+    /** That election stores the old membership once more. */
     @Test
-    void recoveryReturnsOnlyWhenTheNewMembershipIsStored(@TempDir Path directory) throws Exception {
+    void recoveryWaitsAlthoughAnOnlyVoterElectsItselfJustBefore(@TempDir Path directory) throws Exception {
         try (TestCluster cluster =
                 TestCluster.of(2, directory).withStores(UnreliableStore::new).withEngines(this::engine)) {
             TestCluster.Member voter = cluster.startAll().leader();
@@ -52,6 +54,21 @@ class ElectionDuringRecoveryTests {
 
             assertThat(lastMembership(store).getLearners()).isNullOrEmpty();
             assertThat(electsBeforeReset).isFalse();
+        }
+    }
+
+    @Test
+    void recoveryFailsIfTheDiskCannotStoreTheNewTerm(@TempDir Path directory) {
+        try (TestCluster cluster =
+                TestCluster.of(2, directory).withStores(UnreliableStore::new).withEngines(this::engine)) {
+            TestCluster.Member survivor = cluster.startAll().leader();
+            survivor.write("in the current term");
+            cluster.stop(cluster.follower().name);
+            Consensus engine = Objects.requireNonNull(engines.get(survivor.name));
+            ((UnreliableStore) survivor.store()).failMeta();
+
+            // The recovery is rejected if the member notices the failed disk first.
+            assertThatThrownBy(engine::lead).hasMessageMatching("Recovery (is incomplete|rejected): .*");
         }
     }
 
