@@ -56,7 +56,12 @@ public final class LocalMembers<C extends Closeable> implements AutoCloseable {
 
     /** A member keeps its address across restarts. */
     public String address(String id) {
-        return "127.0.0.1:" + ports.computeIfAbsent(id, unused -> FreePorts.one());
+        return "127.0.0.1:" + port(id);
+    }
+
+    /** Returns the same free port for each call with this id. */
+    public int port(String id) {
+        return ports.computeIfAbsent(id, unused -> FreePorts.one());
     }
 
     /** Returns a member's command line: the options, followed by its id, its data directory and its peers. */
@@ -109,6 +114,13 @@ public final class LocalMembers<C extends Closeable> implements AutoCloseable {
                         .thenComparing(id -> id))
                 .toList()
                 .forEach(this::stop);
+    }
+
+    /** Stops the members in the reverse order of their starts, so that a client stops before the members that it calls. */
+    public void stopNewestFirst() {
+        List<String> ids = new ArrayList<>(contexts.keySet());
+        Collections.reverse(ids);
+        ids.forEach(this::stop);
     }
 
     /** Stops the members in the order of their starts, and then fails if a start in the background has failed. */
