@@ -92,6 +92,7 @@ nav:
       - Erasure: erasure.md
   - Recover:
       - Troubleshooting: troubleshooting.md
+      - Member states: member-states.md
       - Backup and recovery: backup.md
       - Self-repair: self-repair.md
       - Full disk: full-disk.md
