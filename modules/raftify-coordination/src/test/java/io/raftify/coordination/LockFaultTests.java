@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects faults into a lock's holder while callers on all members contend. Set {@code raftify.rounds} for more. */
+/**
+ * Injects faults into a lock's holder while callers on all members contend. Set {@code raftify.rounds} for more.
+ *
+ * <p>Each round kills, pauses or partitions one of three members in one JVM, or sets its clock an hour off. Each holder of a lock must get
+ * a higher fencing token than the last, and a resource that checks tokens must reject a former holder.
+ */
 @Tag("slow")
 @RaftClusterTest(
         classes = TestApplication.class,

@@ -30,7 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
-/** Timers, effects and events on three members. Set {@code raftify.rounds} for a longer random series. */
+/**
+ * Timers, effects and events on three members. Set {@code raftify.rounds} for a longer random series.
+ *
+ * <p>Each round kills, pauses or partitions one member, or sets its clock an hour off. Every timer must fire once, and every effect must
+ * run at least once.
+ */
 @NullMarked
 @RaftClusterTest(
         timeout = "120s",

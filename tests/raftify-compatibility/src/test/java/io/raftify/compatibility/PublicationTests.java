@@ -29,7 +29,12 @@ import org.springframework.util.PatternMatchUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Uses the release artifacts as an application outside the checkout does, on each supported Spring Boot version. */
+/**
+ * Uses the release artifacts as an application outside the checkout does, on each supported Spring Boot version.
+ *
+ * <p>It releases a clone of the working tree with a throwaway key, verifies the signatures, and compares the jars with those of a second
+ * build. The application is in {@code src/test/application}.
+ */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Runs shell scripts")
 class PublicationTests {

@@ -14,7 +14,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Deploys random edits forward and back, with faults and one {@link Twist}. Members get calls whether they are ready or not. */
+/**
+ * Deploys random edits forward and back, with faults and one {@link Twist}. Members get calls whether they are ready or not.
+ *
+ * <p>At each replacement, the test also kills, pauses or partitions one member. The edit must apply after the deployment, and not after the
+ * rollback. For a longer series, run {@code .ci/run switches -Draftify.test.seed=100 -Draftify.rounds=20}.
+ */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 class DeploymentFaultTests {

@@ -12,7 +12,16 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Deploys one edit without faults. The parameter is the number of members that are replaced before the leader. */
+/**
+ * Deploys one edit without faults. The parameter is the number of members that are replaced before the leader.
+ *
+ * <p>The tests of this module compile two builds of a small ledger application, one with some edits and one without. They move three member
+ * processes from one build to the other, one at a time. Meanwhile, members and clients make calls and set timers. The history must be
+ * linearizable, and each timer must fire once. Logs and calls are kept in {@code target/deployments}.
+ *
+ * <p>This test deploys a changed rule, and a new field of an argument. No lock may be lost, and no call may fail. Once a call has got the
+ * new rule, no later call may get the old one.
+ */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 class RollingDeploymentTests {

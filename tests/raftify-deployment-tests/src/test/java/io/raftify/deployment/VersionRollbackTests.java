@@ -11,7 +11,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Deploys a command's new version and rolls it back. The parameter is the number of members that are replaced before the leader. */
+/**
+ * Deploys a command's new version and rolls it back. The parameter is the number of members that are replaced before the leader.
+ *
+ * <p>No lock may be lost. No call may fail, unless the majority lacks its {@code version}. The new rule must apply for one period without a
+ * gap.
+ */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 class VersionRollbackTests {

@@ -19,6 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Holds a member inside each long phase, and injects a second fault. A majority must serve meanwhile. After healing, all members must
  * become ready without a command or an operator, accept a write and hold exactly the acknowledged commands.
+ *
+ * <p>The phases are: sending, loading or writing a snapshot, replay, join, promotion, repair, {@code raftify trust}, compaction, backup,
+ * restore, the format upgrade and shutdown. Each combination of a phase and a fault is a <em>cell</em>. For example, one cell kills the
+ * leader while a new member is joining. The members have 45 s from the end of the fault. Select cells as in
+ * {@code -Dchaos.phase.cells='^join.kill' -Dchaos.seed=2}.
+ *
+ * <p>The members run in one JVM, so a simulated pause holds back a member's messages, but not its threads. No cell loses two disks at once.
  */
 @Tag("slow")
 class SecondFaultTests {

@@ -16,7 +16,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Runs {@link IoErrorSweep} and {@link WindowsSimulation}. {@code -Dchaos.sweep=APPEND} selects scenarios by pattern. */
+/**
+ * Runs {@link IoErrorSweep} and {@link WindowsSimulation}. {@code -Dchaos.sweep=APPEND} selects scenarios by pattern.
+ *
+ * <p>The sweep needs Linux and {@code gcc}. It repeats a scenario, and each time fails another file operation with {@code EIO}. It then
+ * restarts the member, and checks that no answered command is lost.
+ *
+ * <p>For the stores {@code file} and {@code lmdb}, the scenarios are startup, appends, snapshots, compaction, sending and installing a
+ * snapshot, backup, recovery and erasure. For {@code rocksdb}, they are startup, appends and compaction. The sweep does not cover
+ * {@code fstat}, file locks, power loss, or reads through {@code mmap} or stdio.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 @EnabledOnOs(OS.LINUX)

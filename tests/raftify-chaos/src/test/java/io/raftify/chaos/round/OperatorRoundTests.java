@@ -23,7 +23,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No operator action stops writes for longer than three election timeouts. */
+/**
+ * No operator action stops writes for longer than three election timeouts.
+ *
+ * <p>The test acts as an operator while the cluster is under load. At random, it transfers the leadership, takes snapshots, and removes,
+ * demotes, promotes and restarts members. It also makes mistakes, such as naming an unknown or stopped member, wiping a disk, returning to
+ * a former disk, removing every member and recovering a healthy cluster.
+ *
+ * <p>By default, the test repeats a round with an outage, and fails after three in a row. It takes these options:
+ *
+ * <ul>
+ *   <li>With {@code -Dchaos.strict=true}, every outage fails the test.
+ *   <li>{@code -Dchaos.operator.rounds} sets the rounds in one JVM, and {@code -Dchaos.operator-loopback.rounds} those with processes.
+ *   <li>{@code -Dchaos.operator-single.rounds} and {@code -Dchaos.operator-pair.rounds} set the rounds for clusters of one and two members.
+ *   <li>{@code -Dchaos.clusters} runs that many clusters at once in the JVM.
+ * </ul>
+ */
 @Tag("slow")
 class OperatorRoundTests {
 
