@@ -35,6 +35,8 @@ members:
   config: {}
   # Derive raftify.deployment.revision from image, config, members.config, members.javaOptions, env, envFrom, volumes and
   # volumeMounts, so that every change of them is deployed as another build. A revision in these values takes precedence.
+  # So does one in the environment or a system property, but not one in the application's own application.properties.
+  # The -X options in members.javaOptions do not count.
   deriveRevision: false
   # A larger heap for the state, and a short DNS cache to find replaced pods.
   javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
@@ -121,6 +123,7 @@ volumes: []
 volumeMounts: []
 podAnnotations: {}
 # Further fields of the pod, such as imagePullSecrets, serviceAccountName, nodeSelector and tolerations.
+# An affinity is added to the chart's rules. topologySpreadConstraints replace its preference for different nodes and zones.
 podSpec:
   automountServiceAccountToken: false
   # Covers preStop (5 s), the web server (30 s), ShedLock (40 s), effects (10 s) and the shutdown snapshot (20 s).

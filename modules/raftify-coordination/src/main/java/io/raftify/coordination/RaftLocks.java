@@ -16,6 +16,9 @@ import java.util.Optional;
  *   <li>It queues 20,000 {@code onLost} callbacks. It drops further ones, and logs an error.
  *   <li>It gives a waiting client a lease of at most 30 s, and lengthens that lease when it grants the lock.
  * </ul>
+ *
+ * <p>A shutdown releases a lock whose grant has not reached its caller, or whose lease is being closed. A lease that is still open expires
+ * instead, because its holder may be working.
  */
 public interface RaftLocks {
 

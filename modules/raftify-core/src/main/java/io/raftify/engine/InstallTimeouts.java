@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * How long a peer may take to download and load a snapshot. After a timeout the engine starts again from the first byte, so a fixed
  * limit would keep a peer on a slow link from ever finishing. Thread-safe.
+ *
+ * <p>The first limit is 5 minutes, plus 1 s per 2 MB of tables. It doubles after each timeout, at most six times.
  */
 @NullMarked
 final class InstallTimeouts {

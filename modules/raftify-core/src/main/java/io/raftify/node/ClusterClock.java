@@ -9,6 +9,10 @@ import java.time.InstantSource;
  *
  * <p>After a restart of all members, the first two may disagree about the time. Cluster time then continues from the
  * last log entry, or from the slower clock if that is later. It jumps forward once a majority of correct clocks is up.
+ *
+ * <p>A client takes the time that a member last reported, and adds the time that has passed since. That works while no member is reachable,
+ * and never goes backward. The first call waits up to {@code raftify.client.timeout} for a report, and otherwise throws
+ * {@code ReadUnavailableException}.
  */
 public interface ClusterClock extends InstantSource {
 

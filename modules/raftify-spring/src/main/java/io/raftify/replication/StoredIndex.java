@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * <p>The streams are lazy, and must be consumed within the command or query; anything else throws {@link IllegalStateException}. They
  * see the running command's writes. An entry that the command moves ahead of a stream is visited again.
  *
+ * <p>A lookup reads the index once, and the map once for each entry that it returns. An insert or a removal writes one row to each index,
+ * and a change of an entry's index key writes two. A row holds the index key and the map key.
+ *
  * @param <I> the record of the indexed components
  * @param <K> the map's keys
  * @param <V> the map's values

@@ -40,6 +40,17 @@ import java.util.stream.Stream;
  * <p>Small writes have an extra allowance, which is half of what the smallest heap among the members has beyond 128
  * MiB. It pays only for the fixed 256 bytes of each write, and for the first part of each value: the size of the widest
  * record, plus 256 bytes.
+ *
+ * <p>As keys, times sort as their {@code compareTo} does. A {@code ZonedDateTime} with a region, such as {@code Europe/Berlin}, sorts
+ * slightly differently, because members may have different time zone data. Such keys sort by their instant first. Among keys of the same
+ * instant, those with a fixed offset come first. The others follow in the order of their regions' IDs.
+ *
+ * <p>A {@code Map} inside a value needs keys that are strings, numbers, characters, booleans, UUIDs, enums, {@code java.time} values other
+ * than {@code OffsetTime}, or of the types {@code Locale}, {@code Currency} or {@code URI}. A Kotlin value class that wraps such a type
+ * works too.
+ *
+ * <p>{@code remove(key, value)}, {@code replace(key, old, new)} and {@code containsValue} compare arrays, and classes without
+ * {@code equals}, by their content. A record's own {@code equals} compares arrays by identity, so two reads of such a record are not equal.
  */
 public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits DefaultStoredMap {
 

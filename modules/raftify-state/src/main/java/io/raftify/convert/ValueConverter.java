@@ -33,6 +33,12 @@ package io.raftify.convert;
  *       elements.
  * </ul>
  *
+ * <p>A converter for {@code Property<?>} also applies to {@code Property<String>} and the raw {@code Property}. To be the key of a
+ * {@code Map} inside a value of a stored map, the type needs the stored form {@code String}.
+ *
+ * <p>The fingerprint takes 11 bytes in each value. It includes the methods that the converter calls, if their package begins with the same
+ * two segments, such as {@code com.shop}.
+ *
  * @param <T> the library's type
  * @param <S> the stored form
  * @since 0.1.0

@@ -14,7 +14,23 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Dumps the newest snapshot of a backup archive or a data directory. */
+/**
+ * Dumps the newest snapshot of a backup archive or a data directory.
+ *
+ * <p>Damage has these effects:
+ *
+ * <ul>
+ *   <li>A single flipped bit in a member's snapshot or table file costs nothing, because the dump corrects it.
+ *   <li>A garbled or zeroed page of the table file costs the rows on that page.
+ *   <li>An outdated page of that file, because the disk has lost a write, can cost all stored maps and timers.
+ *   <li>Other damage to a member's snapshot can cost the ordinary fields, the timers, and some or all entries of the stored maps.
+ *   <li>Damage to the log, even of a single bit, costs no rows, but can cost all {@code command} lines.
+ *   <li>Damage at one place in a backup usually costs the rows in about 128 KiB, or all ordinary fields if the damage is among them.
+ * </ul>
+ *
+ * <p>A snapshot or a backup contains a file named {@code tables}, whose first bytes say which rows belong to which map. Damage to those
+ * bytes can cost whole maps and all timers. The {@code gap} line of such a map has neither {@code after} nor {@code upTo}.
+ */
 public final class StateDump {
 
     private StateDump() {}

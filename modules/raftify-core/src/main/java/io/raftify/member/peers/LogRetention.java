@@ -24,6 +24,12 @@ import org.slf4j.LoggerFactory;
  * compact the log. Both have a limit.
  *
  * <p>Tables are costly to send, so a member with tables also delays compaction for a peer that lags.
+ *
+ * <p>For a peer that receives a snapshot, the leader keeps at most the largest of 64 MiB, twice the snapshot, and twice the tables. For a
+ * peer that lags, the whole log may reach half the size of the tables. Beyond either limit, the peer needs a snapshot.
+ *
+ * <p>A member with a full disk may have no space to install a snapshot of the tables. So while it is down, its peers keep up to 1/8 of the
+ * reserve in log entries for it. They keep only 64 KB if compacting the log would let them take commands again.
  */
 public final class LogRetention {
 

@@ -40,6 +40,10 @@ import org.springframework.cache.interceptor.CacheableOperation;
 /**
  * Gives the advice in the application's proxies its rule inside commands, and reports the advice that no rule makes safe. The rules
  * change how an entry is applied, so they hold from a format level on. Thread-safe.
+ *
+ * <p>A concurrency limit runs on a method that does I/O, publishes a Spring event, or uses an unreplicated object that may not be
+ * thread-safe. A mutable argument counts as one only if the calling command uses such an object, uses a bean that does not exist at
+ * startup, or does I/O. An atomic counter counts only if code under the same limit can read or reset it.
  */
 public final class NestedAdvice {
 

@@ -36,6 +36,25 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * The startup analysis of an application's code. It follows all commands and all queries
  * together, so that shared code is read once. Not thread-safe.
+ *
+ * <p>A finding is <em>direct</em> if it is a common mistake in the bean's own package, or in a class of its state or arguments. The same
+ * call in a bean of another package, or behind an interface, is not. Nor is reflection, advice, a stale derived field, or a mistake in a
+ * query of another bean that a command calls.
+ *
+ * <p>These findings are only advice, also with {@code strict}:
+ *
+ * <ul>
+ *   <li>A command feeds a sink or publisher, such as Reactor's {@code Sinks.Many}.
+ *   <li>A command creates an entity whose constructor is marked as deterministic, but takes a time or a random value.
+ *   <li>The stored text of an object without {@code toString()}.
+ *   <li>A thread local behind a getter, or a change of an entity after {@code Class.cast}.
+ *   <li>A finding that is not direct, about a value that one class assigns to a field of another class, or about a Kotlin generator in a
+ *       property.
+ *   <li>A snapshot query reads a field that may be either a view or a copy of heap state.
+ * </ul>
+ *
+ * <p>A Kotlin default such as {@code created: Instant = Instant.now()} is no finding if the commands always pass that argument. If the
+ * default calls a function of the application, that function is checked in any case.
  */
 @NullMarked
 public final class ApplicationAnalysis {

@@ -18,6 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * error. A seal has one sum for each command, so the member loses all unchecked exceptions of that command.
  *
  * <p>Any thread may call {@link #forCaller}. The other methods are called between entries.
+ *
+ * <p>A member can continue after some smaller differences in a replay, such as another field of an exception. An only voter also continues
+ * if a result has another type, or has its values in another order. Only a member that had run the call before the crash knows that its
+ * outcome has changed.
  */
 public final class RetriedOutcomes {
 

@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the copies that the rules ask for, at a pace that leaves the peers time for commands, and knows why a member waits for one. */
+/**
+ * Makes the copies that the rules ask for, at a pace that leaves the peers time for commands, and knows why a member waits for one.
+ *
+ * <p>If a copy takes more than a second, new queries go to the leader. A query that already waits does so after half of
+ * {@code raftify.read.timeout}.
+ */
 final class StateCopier {
 
     private static final Logger log = LoggerFactory.getLogger(StateCopier.class);

@@ -11,6 +11,9 @@ import java.util.function.UnaryOperator;
  * Takes digests between the {@link Checkpoints}, as far as a {@link CpuBudget} allows: after every command for a tiny
  * state, once a second for a small one, and for any state when the log is idle. Members pick the same entries for the
  * last two kinds, so those are announced. Called while no command runs, by one thread at a time.
+ *
+ * <p>Under steady load, members compare a state of up to 16,000 values about once a second, or every 1,000 commands, up to five times a
+ * second.
  */
 public final class DigestSampler {
 

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * A copy of a small state, kept beside the digests. A version whose field types differ cannot compare digests, but it can
  * read this copy into its own types, as it would a snapshot.
  *
+ * <p>An idle member saves such a copy. It saves none of a state over 1 MiB or 16,000 values, with over 256 KiB in stored maps, or with a
+ * {@code StreamedState}. After a change of type, a replay without a current copy cannot be verified, and counts as one that differs.
+ *
  * @param index the entry after which it was taken
  */
 public record RecordedState(long index, ByteString image) {

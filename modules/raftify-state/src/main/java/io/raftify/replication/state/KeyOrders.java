@@ -27,6 +27,10 @@ import org.jspecify.annotations.NullMarked;
  * count  = char      of the kind and the names, each a hash of two bytes
  * </pre>
  *
+ * <p>If more than 256 classes in one heap field lead to a sorted collection, or make up its keys, only the first two levels of classes are
+ * described. In a field {@code shop}, that covers the enum keys of {@code shop.region.queue}, but not those of
+ * {@code shop.region.depot.queue}. A new order there is noticed only after the members' states differ.
+ *
  * @since 0.1.0
  */
 @NullMarked

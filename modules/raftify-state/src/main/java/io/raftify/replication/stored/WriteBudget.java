@@ -12,6 +12,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With {@link FormatFeature#WIDER_WRITE_LIMIT}, the entry grants an allowance for small writes. It covers the overhead of each write and the first bytes
  * of each value, so long texts and large collections keep their fixed limit.
+ *
+ * <p>Two builds count differently if the application:
+ *
+ * <ul>
+ *   <li>removes a record component that holds long texts, a {@code byte[]} or a collection;
+ *   <li>adds such a component, and the constructor fills it in existing records;
+ *   <li>wraps a value in a class, or unwraps it;
+ *   <li>changes the size of a key of over 128 bytes, for example by adding a component.
+ * </ul>
  */
 public final class WriteBudget implements AutoCloseable {
 

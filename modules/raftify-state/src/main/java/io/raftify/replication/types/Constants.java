@@ -24,6 +24,9 @@ import org.springframework.util.ReflectionUtils;
  * The objects of one class that are in its static final fields, or in those of a supertype or of the enclosing class. Applications
  * compare them by identity. A constant that can change is not included, because every copy of it would become an alias. Thread-safe.
  *
+ * <p>A constant whose class has an {@code equals} method keeps its identity only in replicated fields in the heap. In an argument, a result
+ * or a stored map, it comes back as an equal copy. A record always comes back as a copy.
+ *
  * @since 0.1.0
  */
 public final class Constants {
