@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -230,6 +231,29 @@ class ExposureProofTests {
 
         upgraded.caughtUpAt(7);
         assertThat(new Run(BOOT).earlier()).isEqualTo(7);
+    }
+
+    /** Preview 7 wrote these files. It caught up at 3, answered 5, promised 9, and was killed. */
+    @Test
+    void releasedFilesKeepTheirMeaning() throws IOException {
+        Files.write(
+                directory.resolve("exposed.v1"),
+                HexFormat.of()
+                        .parseHex("000000294113d3c70000000000000003000000000000000900"
+                                + "000a666972737420626f6f740000000200026e3200026e33"));
+        Files.write(
+                directory.resolve("000000000001.v1"),
+                HexFormat.of()
+                        .parseHex("000000154ceaaf24000000000000000700000000000000000000000750"
+                                + "0000002a36f622cb4f000000000000000502b99a7c0000000100000000"
+                                + "4f000000000000000502b99a7c00000002dc31fda5"));
+
+        Run upgraded = new Run(BOOT);
+
+        assertThat(upgraded.earlier()).isEqualTo(5);
+        assertThat(upgraded.promised).isEqualTo(9);
+        assertThat(upgraded.proof.ofEarlierRuns(List.of("n2"))).isEqualTo(UNLIMITED);
+        assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(UNLIMITED);
     }
 
     @Test

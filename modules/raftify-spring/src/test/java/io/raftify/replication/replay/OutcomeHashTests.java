@@ -2,11 +2,13 @@ package io.raftify.replication.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.outcome.QueryResults;
+import io.raftify.replication.wire.BusinessException;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.HashSet;
 import java.util.List;
@@ -53,5 +55,29 @@ class OutcomeHashTests {
     @Test
     void aResultWithoutATreeIsComparedByItsContent() throws NoSuchMethodException {
         assertThat(hashOfAStar(1)).isEqualTo(hashOfAStar(1)).isNotEqualTo(hashOfAStar(2));
+    }
+
+    /** The replay records of preview 7 hold these hashes, for the result (30, 70) and for an exception with the field 30. */
+    @Test
+    void outcomesKeepTheirReleasedHashes() {
+        CommittedCommand command = new CommittedCommand(1, 1, 0, "id", "n1", new byte[0]);
+        CommandOutcome split = CommandOutcome.newBuilder()
+                .setCodec("cbor")
+                .setValue(ByteString.fromHex("82181e1846"))
+                .build();
+        CommandOutcome declined = CommandOutcome.newBuilder()
+                .setException(BusinessException.newBuilder()
+                        .setType("Declined")
+                        .putFields("missing", ByteString.fromHex("181e"))
+                        .setCause(BusinessException.newBuilder().setType("Overdrawn")))
+                .build();
+
+        assertThat(OutcomeHash.all(command, split))
+                .containsExactly(new OutcomeHash(1, 3355, 1, 1861853841), new OutcomeHash(1, 3355, 2, -280647549));
+        assertThat(OutcomeHash.all(command, declined))
+                .containsExactly(
+                        new OutcomeHash(1, 3355, 0, 0),
+                        new OutcomeHash(1, 3355, 2, 632840270),
+                        new OutcomeHash(1, 3355, 4, -2123121249));
     }
 }
