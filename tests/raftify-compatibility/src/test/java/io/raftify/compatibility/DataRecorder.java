@@ -14,6 +14,7 @@ import io.raftify.replication.PendingTimers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +24,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -40,6 +45,9 @@ final class DataRecorder {
 
     static final List<String> FEATURE_KEYS = List.of("logged", "merged", "unmerged");
     static final String TABLES_FILE = "n1/tables/.*\\.lmdb";
+    static final String PROOF_FILE = "replay/exposed.v1";
+
+    private static final Pattern BOOT_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private DataRecorder() {}
 
@@ -172,9 +180,27 @@ final class DataRecorder {
         return archive;
     }
 
-    /** Leaves out locks and RocksDB's diagnostics, which describe the machine. */
+    /** Leaves out locks, RocksDB's diagnostics and the boot id, which describe the machine. */
     static Map<String, byte[]> readMembers(Path work) throws IOException {
-        return Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)"));
+        Map<String, byte[]> files = Archives.read(work, name -> !name.matches(".*/(member\\.lock|LOCK|LOG.*)"));
+        files.replaceAll((name, bytes) -> name.endsWith(PROOF_FILE) ? ofAnotherBoot(bytes) : bytes);
+        return files;
+    }
+
+    /**
+     * After a crash, a proof counts only during the boot that it names. With the real id, the machine that has recorded it would
+     * therefore test something else than all others. The file has a length, a CRC32C and a payload.
+     */
+    private static byte[] ofAnotherBoot(byte[] proof) {
+        Matcher boot = BOOT_ID.matcher(new String(proof, StandardCharsets.ISO_8859_1));
+        if (!boot.find()) {
+            return proof;
+        }
+        ByteBuffer file = ByteBuffer.wrap(proof.clone());
+        file.put(boot.start(), new UUID(0, 0).toString().getBytes(StandardCharsets.ISO_8859_1));
+        CRC32C checksum = new CRC32C();
+        checksum.update(file.array(), 2 * Integer.BYTES, file.getInt(0));
+        return file.putInt(Integer.BYTES, (int) checksum.getValue()).array();
     }
 
     /** Describes a member's shelves, and the stored outcomes of their commands. */

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import java.io.IOException;
@@ -15,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
- * Records the data directories of clusters whose members disagree, as a crash would leave them. In each, {@code content.txt} holds the
- * state from which callers were answered. A recording fails unless its files have what its name claims.
+ * Records the data directories of clusters whose members disagree, as a crash or a stop would leave them. In each, {@code content.txt}
+ * holds the state from which callers were answered. A recording fails unless its files have what its name claims.
  *
  * <p>Preview 5 also wrote unverified states to snapshots. In its recordings, the snapshot of n3 therefore has the wrong amount.
  */
@@ -50,6 +53,9 @@ final class DisagreementRecorder {
     /** n2 and n3 run the new fee, which decides. Each member's newest snapshot has the switch in its summary. */
     static final String SWITCHED = "switched";
 
+    /** All members have stopped gracefully. The log of n1 ends with a charge that nobody has run, as their proofs show. */
+    static final String UNEXPOSED = "unexposed";
+
     private static final String[] ALL = LocalCluster.MEMBERS.toArray(String[]::new);
 
     private final Path baseline;
@@ -71,7 +77,8 @@ final class DisagreementRecorder {
                 DISABLED, DisagreementRecorder::disabledCommand,
                 LOGGED, DisagreementRecorder::withoutSnapshots,
                 HELD, DisagreementRecorder::held,
-                SWITCHED, DisagreementRecorder::switched);
+                SWITCHED, DisagreementRecorder::switched,
+                UNEXPOSED, DisagreementRecorder::unexposed);
         for (Map.Entry<String, Scenario> scenario : new TreeMap<>(scenarios).entrySet()) {
             Path members = work.resolve(scenario.getKey());
             try (TillCluster cluster = new TillCluster(jar, members)) {
@@ -232,10 +239,37 @@ final class DisagreementRecorder {
         }
     }
 
-    /** Stores the directories in the baseline, and returns a copy of what was stored. */
+    private void unexposed() throws IOException {
+        String content = cluster.content("n1");
+        RaftNode first = cluster.node("n1");
+        Object till = cluster.till("n1");
+        cluster.stop("n3");
+        cluster.stop("n2");
+        long lastIndex = first.status().lastIndex();
+        CompletableFuture<?> call =
+                CompletableFuture.runAsync(() -> ReflectionTestUtils.invokeMethod(till, "charge", "in-flight"));
+        patiently("n1 appends the charge").until(() -> first.status().lastIndex() > lastIndex);
+        cluster.stop("n1");
+        assertThat(call)
+                .failsWithin(LocalCluster.TIMEOUT)
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(RaftException.class);
+
+        Path saved = save(UNEXPOSED, content);
+        assertThat(dump(saved, "n1")).contains(logged("in-flight"));
+        for (String id : ALL) {
+            assertThat(saved.resolve(id).resolve(DataRecorder.PROOF_FILE)).isNotEmptyFile();
+        }
+    }
+
     private Path save(String name) throws IOException {
+        return save(name, cluster.content("n1"));
+    }
+
+    /** Stores the directories in the baseline, and returns a copy of what was stored. */
+    private Path save(String name, String content) throws IOException {
         Path directory = Files.createDirectories(baseline.resolve(name));
-        Files.writeString(directory.resolve("content.txt"), cluster.content("n1") + "\n");
+        Files.writeString(directory.resolve("content.txt"), content + "\n");
         Path archive = DataRecorder.saveAtRest(work, directory.resolve("members.zip"));
         Path copy = work.resolveSibling(name + "-saved");
         Archives.extract(archive, copy);

@@ -29,4 +29,13 @@ class RecordedBehaviorTests {
                 "",
                 program -> program.brokenOnPreview6().isEmpty() ? byDefault(program) : program.brokenOnPreview6());
     }
+
+    @Test
+    void preview7BehavesAsRecorded() throws Exception {
+        assertObserved(
+                "preview-7",
+                ReleaseBuild.of(Release.PREVIEW_7).recorderClassPath(),
+                "",
+                ReleasedBehaviorTests::byDefault);
+    }
 }

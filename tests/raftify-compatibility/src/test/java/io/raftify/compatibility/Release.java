@@ -18,10 +18,11 @@ record Release(String name, String revision, int formatLevel) {
     static final Release PREVIEW_4 = new Release("preview-4", "85fef847", 3);
     static final Release PREVIEW_5 = new Release("preview-5", "303b952f", 4);
     static final Release PREVIEW_6 = new Release("preview-6", "98686418", 4);
+    static final Release PREVIEW_7 = new Release("preview-7", "764bc216", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6);
+        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7);
     }
 
     /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one. */
@@ -52,6 +53,11 @@ record Release(String name, String revision, int formatLevel) {
     /** Marks, seals and summaries came with preview 6, which needed no new format level for them. */
     boolean hasSeals() {
         return all().indexOf(this) >= all().indexOf(PREVIEW_6);
+    }
+
+    /** The proof of what a member has exposed came with preview 7. */
+    boolean hasExposureProofs() {
+        return all().indexOf(this) >= all().indexOf(PREVIEW_7);
     }
 
     /** The format levels with tables that the release supports. */

@@ -97,6 +97,11 @@ class ReleasedEntriesTests {
     }
 
     @Test
+    void entriesOfPreview7KeepTheirEffect() throws Exception {
+        assertReplayed(Release.PREVIEW_7, ON_PREVIEW_6);
+    }
+
+    @Test
     void upgradedLeaderComputesWhatItsFollowersOfPreview5Compute() throws Exception {
         List<Path> preview5 = ReleaseBuild.of(Release.PREVIEW_5).recorderClassPath();
         startCluster("mixed", List.of(preview5, preview5, preview5));

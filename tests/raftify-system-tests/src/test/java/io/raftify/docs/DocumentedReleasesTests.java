@@ -16,7 +16,7 @@ class DocumentedReleasesTests {
 
     /** The first seven digits also match every longer form of a hash. */
     @ParameterizedTest
-    @ValueSource(strings = {"bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641"})
+    @ValueSource(strings = {"bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641", "764bc21"})
     void onlyTheUpgradePageNamesTheCommitOfARelease(String commit) throws IOException {
         Pattern hash = Pattern.compile(commit);
         List<String> pagePerMention = new ArrayList<>();
