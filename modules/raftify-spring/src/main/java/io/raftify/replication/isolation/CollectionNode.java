@@ -46,10 +46,6 @@ final class CollectionNode extends Node {
                         .toArray());
     }
 
-    @Nullable Object[] elements() {
-        return Arrays.copyOfRange(parts, fields, parts.length);
-    }
-
     @Override
     Declared typeOf(int part) {
         return subclass != null && part < fields ? subclass.slots.get(part).type() : type.element(part - fields);

@@ -94,14 +94,19 @@ final class Nodes {
         };
     }
 
-    /** Whether {@link #of} would iterate over a container that may compute or load its elements. */
-    boolean iteratesCustomContainer(Object value) {
+    /** Whether {@link #of} would iterate over the value. */
+    boolean iterates(Object value) {
         Class<?> type = value.getClass();
-        if (!isContainer(type) || ClassModel.isJdk(type) || value instanceof Cloneable || RangeMap.isView(value)) {
+        if (!isContainer(type) || RangeMap.isView(value) || replicatedBeans.contains(value)) {
             return false;
         }
         Kind kind = kinds.computeIfAbsent(type, this::kindOf);
         return kind == Kind.COLLECTION || (kind == Kind.OBJECT && layoutOf(type).closedSuperclass != null);
+    }
+
+    /** Whether the value is a resource, or is shared between threads. {@link #of} iterates over the containers in it. */
+    boolean isHandle(Object value) {
+        return kinds.computeIfAbsent(value.getClass(), this::kindOf) == Kind.HANDLE;
     }
 
     private Kind kindOf(Class<?> type) {

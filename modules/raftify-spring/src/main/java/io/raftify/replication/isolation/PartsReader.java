@@ -6,16 +6,22 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
-/** Reads the objects of a copy. It stops where copying stops, so it enters no service and no resource. Thread-safe. */
+/**
+ * Reads the objects of a copy. It stops where copying stops, so it enters no service and no resource. Another thread may be using the
+ * objects, so it calls nothing that can change or load one. Thread-safe.
+ */
 public final class PartsReader {
 
     private static final int MAX_BOXED_ELEMENTS = 1024;
@@ -62,15 +68,47 @@ public final class PartsReader {
         return types.stream().anyMatch(type -> type.isInstance(element));
     }
 
-    /** Returns null for a scalar, for an object that is never copied, and for one that only its converter can read. */
+    /** Whether the value refers to objects that only a call could show, and that call could change or load something. */
+    public boolean skips(Object value) {
+        if (nodes.iterates(value)) {
+            return !isCustomContainer(value) && !PlainContainers.isPlain(value);
+        }
+        if (value instanceof Map.Entry<?, ?>) {
+            // The entry of a wrapped map calls the entry behind it.
+            return value.getClass().getName().startsWith("java.util.Collections$");
+        }
+        // A minimal stage shows its value only to a dependent future, which it keeps.
+        return value instanceof CompletionStage<?>
+                && value.getClass() != CompletableFuture.class
+                && ClassModel.isJdk(value.getClass());
+    }
+
+    /** Such a container may compute or load its elements, so it is read by its fields. */
+    private static boolean isCustomContainer(Object container) {
+        return !ClassModel.isJdk(container.getClass()) && !(container instanceof Cloneable);
+    }
+
+    /**
+     * Returns null for a scalar, for an object that is never copied, for one that only its converter can read, and for one that the reader
+     * {@link #skips}.
+     */
     public @Nullable Parts read(Object value) {
         Class<?> type = value.getClass();
         if (type.isHidden() || value instanceof Throwable || ConvertedValues.hasConverter(type)) {
             return null;
         }
         try {
-            if (value instanceof Record || nodes.iteratesCustomContainer(value)) {
+            if (value instanceof Record) {
                 return readFields(value);
+            }
+            if (nodes.isHandle(value) || skips(value)) {
+                return null;
+            }
+            if (nodes.iterates(value)) {
+                return isCustomContainer(value) ? readFields(value) : readElements(value);
+            }
+            if (type == BitSet.class) {
+                return readBits((BitSet) value);
             }
             Node node = nodes.of(value, Declared.UNKNOWN);
             return node == null ? null : partsOf(node);
@@ -85,12 +123,6 @@ public final class PartsReader {
         if (node instanceof ObjectNode) {
             return readFields(value);
         }
-        if (node instanceof CollectionNode collection) {
-            return parts(
-                    value instanceof Map<?, ?> ? Parts.Kind.ENTRIES : Parts.Kind.ELEMENTS,
-                    value,
-                    collection.elements());
-        }
         if (node.parts.length > 0) {
             return parts(Parts.Kind.POSITIONS, value, node.parts.clone());
         }
@@ -102,6 +134,21 @@ public final class PartsReader {
         // A StringBuilder has no equals method.
         Object clone = value instanceof StringBuilder ? value.toString() : node.build(node.parts, false);
         return parts(Parts.Kind.CLONE, value, new Object[] {clone});
+    }
+
+    private Parts readElements(Object container) {
+        return parts(
+                container instanceof Map<?, ?> ? Parts.Kind.ENTRIES : Parts.Kind.ELEMENTS,
+                container,
+                PlainContainers.contents(container, Long.MAX_VALUE).toArray());
+    }
+
+    /** {@link BitSet#clone} would shorten the array of the original. */
+    private @Nullable Parts readBits(BitSet bits) {
+        if (!state.includes(BitSet.class)) {
+            return null;
+        }
+        return parts(Parts.Kind.CLONE, bits, new Object[] {BitSet.valueOf(bits.toLongArray())});
     }
 
     private Parts parts(Parts.Kind kind, Object owner, @Nullable Object[] values) {

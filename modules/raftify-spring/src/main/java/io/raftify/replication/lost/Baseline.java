@@ -163,12 +163,12 @@ record Baseline(Object object, @Nullable Field owner, Parts parts) {
         return found;
     }
 
-    /** Each element is a list of one value, or of a key and its value. */
+    /** Each element is a list of one value, or of a key and its value. It is no view, because the reader would skip that. */
     private static List<List<@Nullable Object>> elements(Parts container) {
         int width = container.kind() == Parts.Kind.ENTRIES ? 2 : 1;
         List<List<@Nullable Object>> elements = new ArrayList<>();
         for (int i = 0; i < container.values().size(); i += width) {
-            elements.add(container.values().subList(i, i + width));
+            elements.add(new ArrayList<>(container.values().subList(i, i + width)));
         }
         return elements;
     }

@@ -3,13 +3,12 @@ package io.raftify.replication.lost;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.isolation.Parts;
 import io.raftify.replication.isolation.PartsReader;
-import io.raftify.replication.types.ClassModel;
+import io.raftify.replication.isolation.PlainContainers;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,10 +25,11 @@ final class ObjectGraph {
     private final PartsReader reader;
     private final long maxBytes;
     private final Set<Identity> excluded;
-    private final Map<Identity, Baseline> baselines = new HashMap<>();
+    private final Map<Identity, Baseline> baselines = new LinkedHashMap<>();
     private final Deque<Baseline> pending = new ArrayDeque<>();
     private long bytes;
     private boolean hidesObjects;
+    private boolean skipsObjects;
 
     /** @param excluded the objects at which the walk stops */
     ObjectGraph(PartsReader reader, long maxBytes, Set<Identity> excluded) {
@@ -75,7 +75,7 @@ final class ObjectGraph {
         if (baselines.containsKey(identity) || excluded.contains(identity)) {
             return;
         }
-        if (bytes + VALUE_BYTES * elementCount(value) > maxBytes) {
+        if (hasMoreValuesThan(value, (maxBytes - bytes) / VALUE_BYTES)) {
             // Reading a container copies all its elements.
             bytes = maxBytes + 1;
             return;
@@ -88,18 +88,13 @@ final class ObjectGraph {
             bytes += OBJECT_BYTES;
         } else {
             hidesObjects |= ConvertedValues.hasMutableStoredForm(value);
+            skipsObjects |= reader.skips(value);
         }
     }
 
-    /** Counts only in the containers of the JDK and their cloneable subclasses. Any other container may load its elements. */
-    private static long elementCount(Object value) {
-        if (!(value instanceof Cloneable) && !ClassModel.isJdk(value.getClass())) {
-            return 0;
-        }
-        if (value instanceof Map<?, ?> map) {
-            return 2L * map.size();
-        }
-        return value instanceof Collection<?> elements ? elements.size() : 0;
+    private static boolean hasMoreValuesThan(Object value, long limit) {
+        return PlainContainers.isPlain(value)
+                && PlainContainers.contents(value, limit + 1).size() > limit;
     }
 
     private static long contentBytes(@Nullable Object value) {
@@ -118,9 +113,14 @@ final class ObjectGraph {
         return bytes <= maxBytes;
     }
 
-    /** Whether the walk has met a converted value that can hold mutable objects. */
+    /** Whether the walk has met a converted or skipped value that can hold mutable objects. */
     boolean hidesObjects() {
-        return hidesObjects;
+        return hidesObjects || skipsObjects;
+    }
+
+    /** Whether the walk has met a value that the reader {@linkplain PartsReader#skips skips}. */
+    boolean skipsObjects() {
+        return skipsObjects;
     }
 
     boolean contains(Object object) {
@@ -131,6 +131,7 @@ final class ObjectGraph {
         return bytes;
     }
 
+    /** In the order of the walk, which begins with the objects that are nearest to the root. */
     Map<Identity, Baseline> baselines() {
         return baselines;
     }

@@ -36,10 +36,7 @@ final class SentArguments {
 
     /** Many objects have such a value by coincidence. */
     private static boolean isCommon(@Nullable Object value) {
-        return value == null
-                || value instanceof Boolean
-                || Values.isEmptyContainer(value)
-                || (value instanceof Number number && number.doubleValue() == 0);
+        return value == null || value instanceof Boolean || Values.isEmptyContainer(value) || Values.isZero(value);
     }
 
     /** Whether the value is an argument itself, or is in a field with this name. */
@@ -56,8 +53,10 @@ final class SentArguments {
         return arguments.stream().anyMatch(argument -> Values.areSame(value, argument, reader));
     }
 
+    /** The arguments may carry the content of a skipped object, which is unknown. */
     private boolean containAllOf(@Nullable Object value) {
-        List<@Nullable Object> all = leavesOf(value);
+        List<@Nullable Object> all = new ArrayList<>(leavesOf(value));
+        all.removeIf(leaf -> leaf != null && reader.skips(leaf));
         boolean onlyCommon = all.stream().allMatch(SentArguments::isCommon);
         return all.stream().filter(leaf -> onlyCommon || !isCommon(leaf)).allMatch(this::contain);
     }

@@ -1,13 +1,13 @@
 package io.raftify.replication.lost;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.isolation.PartsReader;
+import io.raftify.replication.isolation.PlainContainers;
 import io.raftify.replication.types.ClassModel;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.util.Collection;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -23,11 +23,25 @@ final class Values {
                 || value instanceof String
                 || ClassUtils.isPrimitiveWrapper(value.getClass())
                 || value instanceof Enum<?>
-                || value instanceof BigDecimal
-                || value instanceof BigInteger
                 || value instanceof UUID
+                || (isNumberOrTime(value) && isValueClass(value.getClass()));
+    }
+
+    private static boolean isNumberOrTime(Object value) {
+        return value instanceof BigDecimal
+                || value instanceof BigInteger
                 || value instanceof TemporalAccessor
                 || value instanceof TemporalAmount;
+    }
+
+    /** The methods of any other class may change or load its object. */
+    private static boolean isValueClass(Class<?> type) {
+        return ClassModel.isJdk(type) || ConvertedValues.hasConverter(type);
+    }
+
+    /** Asks only a number that is known to load nothing. */
+    static boolean isZero(@Nullable Object value) {
+        return value instanceof Number number && isValueClass(value.getClass()) && number.doubleValue() == 0;
     }
 
     /** A key that compares a scalar by value, and any other object by identity. */
@@ -35,13 +49,11 @@ final class Values {
         return value != null && isScalar(value) ? value : new Identity(value);
     }
 
-    /** Asks only the containers of the JDK, because any other container may load its elements. */
+    /** Asks only a plain container, because any other may load its elements. */
     static boolean isEmptyContainer(@Nullable Object value) {
-        if (value == null || !ClassModel.isJdk(value.getClass())) {
-            return false;
-        }
-        return (value instanceof Collection<?> elements && elements.isEmpty())
-                || (value instanceof Map<?, ?> map && map.isEmpty());
+        return value != null
+                && PlainContainers.isPlain(value)
+                && PlainContainers.contents(value, 1).isEmpty();
     }
 
     /** Compares without looking into an object. */

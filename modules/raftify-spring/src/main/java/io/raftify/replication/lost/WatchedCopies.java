@@ -1,6 +1,7 @@
 package io.raftify.replication.lost;
 
 import io.raftify.replication.isolation.PartsReader;
+import io.raftify.replication.isolation.PlainContainers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,7 +62,7 @@ final class WatchedCopies {
         if (!graph.isComplete()) {
             // An incomplete graph would keep all the objects that it has not counted.
             place.reportTooLarge();
-            graph = ObjectGraph.of(firstElements(copy), reader.get(), WatchedCopy.MAX_BYTES);
+            graph = ObjectGraph.of(firstElements(copy, graph), reader.get(), WatchedCopy.MAX_BYTES);
         }
         if (graph.isComplete()) {
             addIfItFits(
@@ -92,11 +93,23 @@ final class WatchedCopies {
                 .filter(objects::contains);
     }
 
-    private static List<?> firstElements(Object copy) {
-        Object content = copy instanceof Map<?, ?> map ? map.values() : copy;
-        return content instanceof Collection<?> elements
-                ? elements.stream().limit(SAMPLED_ELEMENTS).toList()
-                : List.of();
+    /** A container that may load its elements is not asked. The entities that the walk has found in its fields stand for them. */
+    private static List<?> firstElements(Object copy, ObjectGraph walked) {
+        if (PlainContainers.isPlain(copy)) {
+            return PlainContainers.contents(copy, SAMPLED_ELEMENTS);
+        }
+        if (!isContainer(copy)) {
+            return List.of();
+        }
+        return walked.baselines().values().stream()
+                .filter(baseline -> baseline.isEntity() && !isContainer(baseline.object()))
+                .map(Baseline::object)
+                .limit(SAMPLED_ELEMENTS)
+                .toList();
+    }
+
+    private static boolean isContainer(Object value) {
+        return value instanceof Collection<?> || value instanceof Map<?, ?>;
     }
 
     private static long weightOf(WatchedCopy copy) {
@@ -141,7 +154,21 @@ final class WatchedCopies {
                 updateOrForget(copy, () -> copy.acceptObjects(sent));
             }
         }
-        return acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
+        return graph.skipsObjects()
+                ? acceptAllOfCaller()
+                : acceptValues(bean, new SentArguments(arguments, graph, reader.get()));
+    }
+
+    /** A skipped object in the arguments can hold any copy of this caller. */
+    private List<AssumedSave> acceptAllOfCaller() {
+        List<AssumedSave> saves = new ArrayList<>();
+        for (WatchedCopy copy : copies) {
+            Origin origin = copy.origin();
+            if (origin.includesCurrentThread()) {
+                updateOrForget(copy, () -> saves.addAll(copy.acceptChanges(change -> origin.includesCurrentWork())));
+            }
+        }
+        return saves;
     }
 
     /** Equal values can be a coincidence, so they count only for the latest copies that this caller has from the same bean. */
