@@ -11,6 +11,7 @@ import io.raftify.tls.Certificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
@@ -75,13 +76,14 @@ final class ClientTls {
     /** Returns whether the bundle has a client certificate. */
     private boolean use(SslBundle bundle) throws GeneralSecurityException, IOException {
         SslManagerBundle managers = bundle.getManagers();
-        X509KeyManager key = first(X509KeyManager.class, BundleKeys.of(bundle));
+        KeyManager[] presented = BundleKeys.ofClient(bundle);
+        X509KeyManager key = first(X509KeyManager.class, presented);
         trust.use(first(X509TrustManager.class, managers.getTrustManagers()).getAcceptedIssuers());
         String alias = key.chooseClientAlias(KEY_TYPES, null, null);
         if (alias != null) {
             keys.updateIdentityCredentials(key.getCertificateChain(alias), key.getPrivateKey(alias));
         }
-        inUse = Certificates.of(bundle);
+        inUse = Certificates.of(presented, bundle);
         return alias != null;
     }
 

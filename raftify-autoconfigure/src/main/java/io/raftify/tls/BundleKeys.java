@@ -8,6 +8,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +23,35 @@ public final class BundleKeys {
 
     private BundleKeys() {}
 
-    /** Returns the key managers of a bundle. If the bundle has an alias, they present only that key. */
-    public static KeyManager[] of(SslBundle bundle) {
+    /** Returns the key managers of a server's bundle. If the bundle has an alias, they present only that key. */
+    static KeyManager[] ofServer(SslBundle bundle) {
         Certificate named = certificateOfAlias(bundle);
         // The certificate identifies the key, because key stores and key managers change the spelling of aliases.
-        return named == null ? bundle.getManagers().getKeyManagers() : select(bundle, named::equals);
+        return named == null
+                ? bundle.getManagers().getKeyManagers()
+                : select(bundle, keys -> SelectedKeys.of(keys, named::equals));
     }
 
-    /** Like {@link #of}, but ignores an alias whose key lacks the node id. A web server may share the bundle, and need that alias. */
+    /** Like {@link #ofServer}, but if the key of the alias is only for servers, they present a key that is for clients. */
+    public static KeyManager[] ofClient(SslBundle bundle) {
+        if (certificateOfAlias(bundle) instanceof X509Certificate named) {
+            return select(bundle, keys -> SelectedKeys.of(keys, SelectedKeys.forDialing(keys, named, any -> true)));
+        }
+        return bundle.getManagers().getKeyManagers();
+    }
+
+    /**
+     * Returns key managers that accept like {@link #ofServer} and dial like {@link #ofClient}, with keys that have the node id. They ignore
+     * an alias whose key lacks it. A web server may share the bundle, and need that alias.
+     */
     public static KeyManager[] ofMember(SslBundle bundle, String nodeId) {
         Predicate<X509Certificate> hasNodeId =
                 certificate -> CertificateNames.of(certificate).contains(nodeId);
         if (certificateOfAlias(bundle) instanceof X509Certificate named) {
             if (hasNodeId.test(named)) {
-                return select(bundle, named::equals);
+                return select(
+                        bundle,
+                        keys -> SelectedKeys.of(keys, named::equals, SelectedKeys.forDialing(keys, named, hasNodeId)));
             }
             log.warn(
                     "Member {} ignores the key.alias '{}' of its SSL bundle, because that certificate lacks its node id."
@@ -43,12 +59,12 @@ public final class BundleKeys {
                     nodeId,
                     bundle.getKey().getAlias());
         }
-        return select(bundle, hasNodeId);
+        return select(bundle, keys -> SelectedKeys.of(keys, hasNodeId));
     }
 
-    private static KeyManager[] select(SslBundle bundle, Predicate<X509Certificate> wanted) {
+    private static KeyManager[] select(SslBundle bundle, UnaryOperator<X509KeyManager> selection) {
         return Arrays.stream(bundle.getManagers().getKeyManagers())
-                .map(manager -> manager instanceof X509KeyManager keys ? SelectedKeys.of(keys, wanted) : manager)
+                .map(manager -> manager instanceof X509KeyManager keys ? selection.apply(keys) : manager)
                 .toArray(KeyManager[]::new);
     }
 

@@ -30,12 +30,15 @@ public final class Certificates {
         this.trusted = trusted;
     }
 
-    /** A bundle without a trust store uses the JDK's authorities. They are omitted, because an operator does not renew them. */
+    /** Those of a server. */
     public static Certificates of(SslBundle bundle) {
+        return of(BundleKeys.ofServer(bundle), bundle);
+    }
+
+    /** A bundle without a trust store uses the JDK's authorities. They are omitted, because an operator does not renew them. */
+    public static Certificates of(KeyManager[] keys, SslBundle bundle) {
         boolean trustsJdk = bundle.getStores().getTrustStore() == null;
-        return of(
-                BundleKeys.of(bundle),
-                trustsJdk ? new TrustManager[0] : bundle.getManagers().getTrustManagers());
+        return of(keys, trustsJdk ? new TrustManager[0] : bundle.getManagers().getTrustManagers());
     }
 
     /** Each member reports the authority of its own certificate. A member that trusts its own authority therefore omits the others. */

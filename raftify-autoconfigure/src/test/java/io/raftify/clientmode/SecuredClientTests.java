@@ -104,6 +104,9 @@ class SecuredClientTests {
         bundle("client", trusted, ours.trust());
         bundle("foreign", foreign, ours.trust());
         bundle("shared", TestAuthority.merge(Map.of("a", foreign, "b", trusted, "c", foreign)), ours.trust());
+        KeyStore onlyForServers = ours.keyOf("CN=web", "eku=serverAuth");
+        KeyStore onlyForClients = ours.keyOf("CN=client", "eku=clientAuth");
+        bundle("split", TestAuthority.merge(Map.of("web", onlyForServers, "dial", onlyForClients)), ours.trust());
         member = start(Shop.class);
     }
 
@@ -150,6 +153,14 @@ class SecuredClientTests {
         try (ConfigurableApplicationContext client =
                 client(DocumentedService.class, "shared", "--spring.ssl.bundle.jks.shared.key.alias=b")) {
             assertThat(client.getBean(Stock.class).add("cap", 1)).isOne();
+        }
+    }
+
+    @Test
+    void clientDialsWithAnotherKeyIfItsAliasIsOnlyForServers() {
+        try (ConfigurableApplicationContext client =
+                client(DocumentedService.class, "split", "--spring.ssl.bundle.jks.split.key.alias=web")) {
+            assertThat(client.getBean(Stock.class).add("hat", 1)).isOne();
         }
     }
 
