@@ -110,6 +110,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final BiFunction<StateDigests, Checkpoints, History> histories;
     private final LongPredicate isFormerBuild;
     private final BooleanSupplier mayDifferOnPreview5;
+    private final BooleanSupplier sharesJarWithRaftify;
     private final CommandReader reader;
     private final RollbackRules rollbackRules;
     private final Runnable clearCaches;
@@ -141,6 +142,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.histories = parts::history;
         this.isFormerBuild = parts::isFormerBuild;
         this.mayDifferOnPreview5 = parts::mayDifferOnPreview5;
+        this.sharesJarWithRaftify = parts::sharesJarWithRaftify;
         this.dataLoss = parts.dataLoss;
         this.reader = parts.commandReader();
         this.rollbackRules = parts.rollbackRules;
@@ -551,6 +553,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         @Override
         public long build() {
             return guarded.build();
+        }
+
+        @Override
+        public boolean sharesJarWithRaftify() {
+            return sharesJarWithRaftify.getAsBoolean();
         }
 
         @Override

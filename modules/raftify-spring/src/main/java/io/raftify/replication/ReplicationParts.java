@@ -18,6 +18,7 @@ import io.raftify.replication.atomic.AtomicScopes;
 import io.raftify.replication.atomic.CommandAnalysis;
 import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.atomic.StoredWriteRules;
+import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.call.BeanCalls;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.CommandCaller;
@@ -341,12 +342,20 @@ final class ReplicationParts {
 
     BuildCode buildCode() {
         return new BuildCode(
-                catalog.beans().stream()
-                        .map(ReplicatedBean::target)
-                        .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
-                        .toList(),
+                applicationBeans(),
                 Proxies::target,
                 new BuildContext(context.beanFactory(), discovery.fieldsOfOtherCode()));
+    }
+
+    boolean sharesJarWithRaftify() {
+        return applicationBeans().stream().map(Object::getClass).anyMatch(ApplicationCode::sharesJarWithRaftify);
+    }
+
+    private List<Object> applicationBeans() {
+        return catalog.beans().stream()
+                .map(ReplicatedBean::target)
+                .filter(bean -> !(bean instanceof TimerTable) && !ReplicatedBean.isLibrary(bean.getClass()))
+                .toList();
     }
 
     private CommandCaller newCommandCaller() {

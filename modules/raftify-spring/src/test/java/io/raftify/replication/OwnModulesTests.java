@@ -35,6 +35,12 @@ class OwnModulesTests {
     }
 
     @Test
+    void onlyAClassInAJarOfRaftifySharesIt() {
+        assertThat(ApplicationCode.sharesJarWithRaftify(Shop.class)).isFalse();
+        assertThat(ApplicationCode.sharesJarWithRaftify(TimerTable.class)).isTrue();
+    }
+
+    @Test
     void ownBeanHasCodeInBothModules() {
         ApplicationCode timers = new ApplicationCode(List.of(TimerTable.class));
 

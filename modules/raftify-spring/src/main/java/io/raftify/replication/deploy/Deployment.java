@@ -111,9 +111,7 @@ public final class Deployment implements Referee, AutoCloseable {
                 return "This leader takes no commands, because " + BETWEEN_PREVIEWS + ".";
             }
             boolean refuses = hasStarted() && shell().ledTerm() != 0 && !shell().takesCommands();
-            return refuses && watch().waitsLong()
-                    ? "This leader takes no commands. " + shell().waitsFor().message()
-                    : null;
+            return refuses && watch().waitsLong() ? "This leader takes no commands. " + shell().waitMessage() : null;
         });
     }
 
@@ -137,9 +135,7 @@ public final class Deployment implements Referee, AutoCloseable {
                     String obstacle = obstacle();
                     return obstacle != null
                             ? "The cause: " + obstacle
-                            : shell.waitsFor() == Wait.NOTHING
-                                    ? "Retry, or ask the leader."
-                                    : shell.waitsFor().message();
+                            : shell.waitsFor() == Wait.NOTHING ? "Retry, or ask the leader." : shell.waitMessage();
                 },
                 state.exposureLimit());
         exposure.compareWith(shell.answers::areCompared);
@@ -273,7 +269,7 @@ public final class Deployment implements Referee, AutoCloseable {
     public @Nullable String deadlock() {
         Shell shell = shell();
         boolean lasts = isStranded() && watch().waitsLong() && shell.ask(Agreement::standing) == Standing.UNCONFIRMED;
-        return lasts ? "its state is not confirmed. " + shell.waitsFor().clause() : null;
+        return lasts ? "its state is not confirmed. " + shell.explain(shell.waitsFor()) : null;
     }
 
     private boolean isStranded() {
@@ -485,7 +481,7 @@ public final class Deployment implements Referee, AutoCloseable {
             return null;
         }
         Wait wait = shell.takesCommands() || shell.ledTerm() == 0 ? Wait.LEADER : shell.waitsFor();
-        return "it takes no commands now. " + wait.clause();
+        return "it takes no commands now. " + shell.explain(wait);
     }
 
     private boolean isBetweenPreviews() {

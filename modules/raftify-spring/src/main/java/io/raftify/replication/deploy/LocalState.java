@@ -14,6 +14,9 @@ public interface LocalState {
     /** Identifies the code and the settings that run here. It can change until the first command is applied. */
     long build();
 
+    /** Whether raftify is shaded into the jar of a replicated bean. Its classes then count in the {@link #build}. */
+    boolean sharesJarWithRaftify();
+
     /** Why the state must not be served, as a clause; null if it may. */
     @Nullable String refusal();
 

@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reports by member, including this one. A member that is down counts with its last report
  * @param deciding 0 if that is not known
+ * @param explanation the text of {@code waitsFor}, without its final period
  */
-record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, long deciding, Wait waitsFor) {
+record Progress(
+        SortedMap<String, StandingReport> reports,
+        Set<String> voters,
+        long deciding,
+        Wait waitsFor,
+        String explanation) {
 
     static Progress of(Shell shell) {
         SortedMap<String, StandingReport> reports = shell.peers.reports();
@@ -34,7 +40,8 @@ record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, l
             deciding = reports.getOrDefault(leader, StandingReport.getDefaultInstance())
                     .getBuild();
         }
-        return new Progress(reports, shell.member.voters(), deciding, shell.waitsFor());
+        Wait wait = shell.waitsFor();
+        return new Progress(reports, shell.member.voters(), deciding, wait, shell.explain(wait));
     }
 
     static String name(long build) {
@@ -104,7 +111,7 @@ record Progress(SortedMap<String, StandingReport> reports, Set<String> voters, l
                     : null;
         }
         if (waitsFor == Wait.DECIDING_BUILD || waitsFor == Wait.STATE) {
-            return "Build " + name(deciding) + " decides. " + waitsFor.message();
+            return "Build " + name(deciding) + " decides. " + explanation + ".";
         }
         long majority = ofMajority();
         if (majority != 0 && majority != deciding) {

@@ -45,6 +45,10 @@ final class Shell {
     /** How long the next entry waits for a snapshot to begin, and the pause before another attempt. */
     private static final long STORE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final String SHARED_JAR =
+            ". A possible cause is that raftify is in the same jar as the replicated beans, so an upgrade of raftify makes another"
+                    + " build. In that case, start the earlier jar on all members, and then upgrade one member at a time";
+
     /** What a restore has found, until the member continues with it. */
     record Restored(StoredSummary stored, @Nullable StateDigest digest, boolean copy, boolean doubted) {}
 
@@ -148,6 +152,18 @@ final class Shell {
 
     Wait waitsFor() {
         return wait;
+    }
+
+    /** The {@linkplain Wait#clause clause} of a wait, with a possible cause that the rules cannot know. */
+    String explain(Wait awaited) {
+        return awaited == Wait.DECIDING_BUILD && state.sharesJarWithRaftify()
+                ? awaited.clause() + SHARED_JAR
+                : awaited.clause();
+    }
+
+    /** Says in whole sentences what the cluster waits for now. */
+    String waitMessage() {
+        return explain(wait) + ".";
     }
 
     long ledTerm() {

@@ -185,7 +185,7 @@ final class StateCopier {
         }
         if (isStranded()) {
             Wait wait = shell.waitsFor() == Wait.DECIDING_BUILD ? Wait.DECIDING_BUILD : Wait.STATE;
-            return "no running member has the state that counts. " + wait.message();
+            return "no running member has the state that counts. " + shell.explain(wait) + ".";
         }
         if (hasGivenUp) {
             return "no copy of a peer's state has the digest that the peers have computed for it. Check that its state survives a"

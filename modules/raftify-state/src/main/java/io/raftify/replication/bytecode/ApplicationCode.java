@@ -83,6 +83,11 @@ public final class ApplicationCode {
                 && (roots.contains(ClassCode.vendorOf(type.getName())) || sources.contains(Classes.locationOf(type)));
     }
 
+    /** Whether raftify's own classes are in the jar or the directory of this bean. */
+    public static boolean sharesJarWithRaftify(Class<?> bean) {
+        return OwnJars.hold(bean);
+    }
+
     /** The declared type of the field, and its type arguments. */
     public static Stream<Class<?>> classesIn(Field field) {
         ResolvableType type = ResolvableType.forField(field);

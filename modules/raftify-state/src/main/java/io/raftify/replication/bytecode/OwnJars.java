@@ -21,8 +21,12 @@ final class OwnJars {
 
     /** Whether the class belongs to {@code raftify-core}, {@code raftify-state} or {@code raftify-spring}. */
     static boolean contains(Class<?> type) {
-        return type.getName().startsWith("io.raftify.")
-                && List.of(CORE, STATE, SPRING).contains(Classes.locationOf(type));
+        return type.getName().startsWith("io.raftify.") && hold(type);
+    }
+
+    /** Whether the class is in the jar of one of those modules, as any class is if raftify is shaded into its jar. */
+    static boolean hold(Class<?> type) {
+        return List.of(CORE, STATE, SPRING).contains(Classes.locationOf(type));
     }
 
     /** The locations of a bean's own code. A bean of {@code raftify-spring} has a part of it in this module. */
