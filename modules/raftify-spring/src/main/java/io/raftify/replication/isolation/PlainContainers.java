@@ -101,14 +101,15 @@ public final class PlainContainers {
         try (WrapperProbe probe = new WrapperProbe()) {
             probe.writeObject(wrapper);
             return probe.found;
-        } catch (IOException notSerializable) {
+        } catch (IOException | RuntimeException notSerializable) {
             return Kind.UNKNOWN;
         }
     }
 
     /**
      * Finds the container behind wrappers. Their fields are closed to reflection, and each of their methods calls that container. But
-     * serialization offers the value of a field to {@link #replaceObject} before it writes that value.
+     * serialization offers the value of a field to {@link #replaceObject} before it writes that value. The only method of the
+     * container that can run earlier is a {@code writeReplace}, if the container is serializable and has one.
      */
     private static final class WrapperProbe extends ObjectOutputStream {
 
