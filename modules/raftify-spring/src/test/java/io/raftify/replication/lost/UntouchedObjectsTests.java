@@ -25,7 +25,6 @@ import java.util.GregorianCalendar;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,7 +316,7 @@ class UntouchedObjectsTests {
 
     @Test
     void skippedViewIsSavedByItsElements() {
-        List<String> view = new LinkedList<>(List.of("a", "b")).subList(0, 1);
+        List<String> view = Arrays.asList("a", "b").subList(0, 1);
         receiveWith(null).attachment = view;
 
         copies.sent("items", List.of(new ArrayList<>(view)));
