@@ -26,8 +26,9 @@ public class TillApplication {
         private long sales;
 
         @ReplicatedState
-        private long lastSale;
+        long lastSale;
 
+        /** The context makes the bean name a class of raftify. */
         @ReplicatedCommand("till.sell")
         public long sell(CommandContext context) {
             lastSale = context.index();
