@@ -27,6 +27,10 @@ import org.slf4j.event.Level;
 /**
  * Reports certificates that expire soon or are not valid. Open connections hide such a certificate until a restart closes them.
  * Thread-safe.
+ *
+ * <p>A trust store may keep an expired or future authority beside a valid one. Only a member or client whose own certificate comes from
+ * that authority reports it. On the Raft port, the same holds for an authority that expires soon. The gRPC service and clients always
+ * report such an authority, because the other side may need it.
  */
 public final class CertificateWatch implements AutoCloseable {
 
