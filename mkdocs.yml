@@ -8,7 +8,9 @@ hooks: [docs/source_links.py]
 exclude_docs: |
   *.py
   __pycache__/
-not_in_nav: decisions/0*.md
+not_in_nav: |
+  decisions/0*.md
+  previews/
 
 extra:
   # Where the repository's files can be browsed, such as https://github.com/OWNER/NAME/blob/main.

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Program {
 
-    /** For each changelog entry of preview 5 that the program is about, a phrase that no other entry has. */
+    /** For each entry of docs/previews/preview-5-changes.md that the program is about, a phrase that no other entry has. */
     String[] notices() default {};
 
     String onPreview4();

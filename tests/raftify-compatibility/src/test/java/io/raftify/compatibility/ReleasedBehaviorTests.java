@@ -34,7 +34,7 @@ class ReleasedBehaviorTests {
 
     private static final String FILTER = "raftify.programs";
 
-    /** The changelog entries that have no program, as {@code phrase | reason}. */
+    /** The changes of preview 5 that have no program, as {@code phrase | reason}. */
     private static final Path WITHOUT_PROGRAM = Release.PREVIEW_5.file("changes-without-program.txt");
 
     @Test
@@ -160,11 +160,9 @@ class ReleasedBehaviorTests {
 
     /** The list items under a heading, each as one line. */
     private static List<String> entriesOfPreview5(String kind) {
-        String changelog = contentOf(new File("../../CHANGELOG.md"), UTF_8);
-        int start = changelog.indexOf("### " + kind, changelog.indexOf("## Preview 5"));
-        return Stream.of(changelog
-                        .substring(start, changelog.indexOf("\n#", start))
-                        .split("\n- "))
+        String changes = contentOf(new File("../../docs/previews/preview-5-changes.md"), UTF_8) + "\n#";
+        int start = changes.indexOf("## " + kind);
+        return Stream.of(changes.substring(start, changes.indexOf("\n#", start)).split("\n- "))
                 .skip(1)
                 .map(entry -> entry.replaceAll("\\s+", " "))
                 .toList();

@@ -102,6 +102,9 @@ class SupportedTypesTests {
                             !CONTRIBUTOR_PAGES.contains(file.getFileName().toString()))
                     .forEach(pages::add);
         }
+        try (Stream<Path> files = Files.list(DOCS.resolve("previews"))) {
+            files.forEach(pages::add);
+        }
         List<String> found = new ArrayList<>();
         for (Path page : pages) {
             internalTypesIn(Files.readString(page).replace("Map.Entry", "Map"))

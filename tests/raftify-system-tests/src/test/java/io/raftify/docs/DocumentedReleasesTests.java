@@ -14,20 +14,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pages call a release by its name, because a commit hash does not tell a reader which release is older. */
 class DocumentedReleasesTests {
 
+    private static final Path PREVIEWS =
+            Path.of("../../docs/previews/README.md").toAbsolutePath().normalize();
+
     /** The first seven digits also match every longer form of a hash. */
     @ParameterizedTest
     @ValueSource(strings = {"bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641", "764bc21"})
-    void onlyTheUpgradePageNamesTheCommitOfARelease(String commit) throws IOException {
+    void onlyTheListOfPreviewsNamesTheCommitOfARelease(String commit) throws IOException {
         Pattern hash = Pattern.compile(commit);
-        List<String> pagePerMention = new ArrayList<>();
+        List<Path> pagePerMention = new ArrayList<>();
         for (Path page : DocumentationTest.pages()) {
-            hash.matcher(Files.readString(page))
-                    .results()
-                    .forEach(mention -> pagePerMention.add(page.getFileName().toString()));
+            hash.matcher(Files.readString(page)).results().forEach(mention -> pagePerMention.add(page));
         }
 
         assertThat(pagePerMention)
-                .as("Mentions of %s. Write the name that docs/upgrading.md gives the release", commit)
-                .containsExactly("upgrading.md");
+                .as("Mentions of %s. Write the name that docs/previews/README.md gives the release", commit)
+                .containsExactly(PREVIEWS);
     }
 }
