@@ -1,9 +1,6 @@
 /**
  * Reads a value that another version of its type has written.
  *
- * <p>Entry points: {@code Conversions} converts a stored tree; {@code TypeChanges} reads and compares the values of calls, and fills
- * added fields.
- *
  * <p>A build refuses a wrapper that it cannot tell from a map with one entry. That happens after a rollback if the value was wrapped
  * together with another change, and can happen in a build that removes a wrapper. The effect depends on where the value is:
  *
@@ -16,6 +13,9 @@
  *
  * <p>When a map becomes a class, a field without a key counts as an added field, and a key without a field counts as a removed field. A map
  * with one entry can lose its key when it becomes a Kotlin value class, because the key looks like a former name of the class's property.
+ *
+ * <p>Entry points: {@code Conversions} converts a stored tree; {@code TypeChanges} reads and compares the values of calls, and fills
+ * added fields.
  */
 @NullMarked
 package io.raftify.replication.encoding.change;
