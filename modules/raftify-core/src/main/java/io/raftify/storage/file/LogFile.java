@@ -35,6 +35,12 @@ final class LogFile implements Closeable {
     /** Null if read-only. On Windows it would keep a running member from deleting the file. */
     private final @Nullable RandomAccessFile content;
 
+    /**
+     * Null if read-only, and guarded by itself. A read must not wait for a write that hangs, because the engine reads an entry's term for
+     * each heartbeat. A leader with a frozen disk would otherwise fall silent, although no other member can be elected.
+     */
+    private final @Nullable RandomAccessFile reader;
+
     /** For syncing, and for reading if read-only. */
     private final AsynchronousFileChannel disk;
 
@@ -53,9 +59,13 @@ final class LogFile implements Closeable {
         this.file = DataDirectory.OpenFile.of(path);
         this.size = Files.size(path);
         this.disk = AsynchronousFileChannel.open(path, writable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
+        RandomAccessFile writer = null;
         try {
-            this.content = writable ? new RandomAccessFile(path.toFile(), "rw") : null;
+            writer = writable ? new RandomAccessFile(path.toFile(), "rw") : null;
+            this.content = writer;
+            this.reader = writable ? new RandomAccessFile(path.toFile(), "r") : null;
         } catch (IOException notOpened) {
+            Utils.closeQuietly(writer);
             Utils.closeQuietly(disk);
             throw notOpened;
         }
@@ -101,13 +111,15 @@ final class LogFile implements Closeable {
         size = end;
     }
 
-    synchronized ByteBuffer read(long at, int length) throws IOException {
+    ByteBuffer read(long at, int length) throws IOException {
         ByteBuffer read = ByteBuffer.allocate(length);
-        if (content == null) {
+        if (reader == null) {
             return readShared(read, at);
         }
-        content.seek(at);
-        content.readFully(read.array());
+        synchronized (reader) {
+            reader.seek(at);
+            reader.readFully(read.array());
+        }
         return read;
     }
 
@@ -194,6 +206,7 @@ final class LogFile implements Closeable {
      */
     void delete(SpentFiles spent, Executor freeing) {
         Utils.closeQuietly(content); // Windows deletes no file that is open in this way.
+        Utils.closeQuietly(reader);
         spent.add(path());
         spent.delete();
         freeing.execute(() -> Utils.closeQuietly(disk));
@@ -203,6 +216,7 @@ final class LogFile implements Closeable {
     @Override
     public void close() {
         Utils.closeQuietly(content);
+        Utils.closeQuietly(reader);
         Utils.closeQuietly(disk);
     }
 }
