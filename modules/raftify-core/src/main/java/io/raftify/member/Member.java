@@ -6,6 +6,7 @@ import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.CommandId;
 import io.raftify.member.peers.Announcements;
 import io.raftify.member.peers.MemberClock;
+import io.raftify.member.progress.Timing;
 import io.raftify.member.recovery.StartupRestore;
 import io.raftify.member.repair.MemberRuns;
 import io.raftify.member.repair.SelfRepair;
@@ -90,6 +91,8 @@ final class Member implements RaftNode {
 
     private volatile int formatLimit = Integer.MAX_VALUE;
 
+    private volatile Timing timing;
+
     private RepairSettings repairSettings = RepairSettings.MANUAL;
 
     /** Null before the start, and without a data directory. */
@@ -118,10 +121,11 @@ final class Member implements RaftNode {
                 clock,
                 listeners,
                 announcements);
+        this.timing = Timing.of(settings.electionTimeout());
         this.restore = new StartupRestore(settings, parts.transports(), parts.engines());
         this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
             RunningMember member =
-                    new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit);
+                    new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit, timing);
             formatLevel = member.format()::level;
             return member;
         });
@@ -427,6 +431,14 @@ final class Member implements RaftNode {
         formatLimit = maxLevel;
     }
 
+    @Override
+    public synchronized void stepAsideAfter(Duration patience) {
+        if (used) {
+            throw new IllegalStateException("Set the time after which a leader steps aside before the member starts");
+        }
+        timing = timing.withFirstPatience(patience);
+    }
+
     /** Of what is longer than any clock here can count, as much as it can. */
     @Override
     public CompletableFuture<byte[]> proposeForClient(
@@ -556,7 +568,16 @@ final class Member implements RaftNode {
 
     @Override
     public CompletableFuture<Long> snapshot() {
-        return serve(RunningMember::snapshot, absent -> new NodeStoppedException("No snapshot: " + absent + "."));
+        return serve(RunningMember::snapshot, Member::noSnapshot);
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshotForBackup() {
+        return serve(RunningMember::snapshotForBackup, Member::noSnapshot);
+    }
+
+    private static NodeStoppedException noSnapshot(String absence) {
+        return new NodeStoppedException("No snapshot: " + absence + ".");
     }
 
     @Override

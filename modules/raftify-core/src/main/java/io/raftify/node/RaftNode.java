@@ -327,6 +327,16 @@ public interface RaftNode extends AutoCloseable {
     default void limitFormatLevel(int maxLevel) {}
 
     /**
+     * Sets how long this member may stall as the leader before it steps aside, whatever the cause. Call it before {@link #start()}. The
+     * default, which is also the minimum, is 2.5 seconds, or 2.5 election timeouts if that is longer. The default implementation does
+     * nothing.
+     *
+     * @throws InvalidSettingException if the time is below the minimum
+     * @since 0.1.0
+     */
+    default void stepAsideAfter(Duration patience) {}
+
+    /**
      * Dangers and advice that {@link #status()} does not show, each with its cause and the action to take. The keys
      * are the names of the health details. No I/O; callable in every state.
      */
@@ -564,6 +574,16 @@ public interface RaftNode extends AutoCloseable {
      * @return completes with the last index that the snapshot covers
      */
     CompletableFuture<Long> snapshot();
+
+    /**
+     * Writes a {@link #snapshot()} for a backup that every leader would take. A leader does not step aside while it captures its state for
+     * this snapshot, because its successor would only begin again. That holds for 80 seconds, or for 80 election timeouts if that is longer.
+     *
+     * @since 0.1.0
+     */
+    default CompletableFuture<Long> snapshotForBackup() {
+        return snapshot();
+    }
 
     /**
      * The last entry after which the state was that of the newest snapshot. It exceeds {@link NodeStatus#snapshotIndex} if entries that

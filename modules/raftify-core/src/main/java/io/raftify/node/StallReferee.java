@@ -1,6 +1,8 @@
 package io.raftify.node;
 
+import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What members ask before they replace a leader that has stalled. Thread-safe, and no method blocks.
@@ -18,6 +20,27 @@ public interface StallReferee {
         BEHIND,
         /** The results differ, or only a seal could show that the states are equal. */
         DIFFERENT
+    }
+
+    /** A query for which this member's next command waits. Two objects are equal if they describe the same wait for the same query. */
+    interface BlockingQuery {
+
+        /** Whether a job runs the query, and may ask for its fencing token afterwards. A former leader would get none. */
+        boolean precedesToken();
+
+        /** Whether the next leader is likely to start the same work within that time, as with an effect or a job that polls. */
+        boolean repeatsWithin(Duration time);
+
+        /** Whether the query still runs. A later query of the same run of a job or an effect counts too. */
+        boolean continues();
+
+        /** Names the job or the effect that runs the query, and the remedies; null if other code runs it. This method may block. */
+        @Nullable String advice(Duration held, boolean steppedAside);
+    }
+
+    /** Null if no command waits for a query now. */
+    default @Nullable BlockingQuery blockingQuery() {
+        return null;
     }
 
     /** The evidence of all that this leader has let out. Unlike a note, it reaches the followers without the log. */

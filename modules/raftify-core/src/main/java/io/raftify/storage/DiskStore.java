@@ -1,9 +1,16 @@
 package io.raftify.storage;
 
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.FormatVersion;
 import io.raftify.node.StorageStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -168,6 +175,18 @@ public abstract class DiskStore implements MemberStore {
             } catch (IOException e) {
                 raise("maintaining the log", e);
             }
+        }
+    }
+
+    @Override
+    public void writeScratch() throws IOException {
+        Path file = directory.log().resolve(DataLayout.SCRATCH);
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try (FileChannel channel = FileChannel.open(file, options, OwnerOnly.file(file))) {
+            channel.write(ByteBuffer.allocate(1));
+            channel.force(false);
+        } finally {
+            Files.deleteIfExists(file);
         }
     }
 

@@ -67,6 +67,15 @@ public interface MemberStore extends AutoCloseable {
     void checkInPlace();
 
     /**
+     * Writes and syncs a few bytes that nobody reads, which takes about as long as {@link #keep}. A stalled leader steps aside only if this
+     * write is fast enough on a majority, because an election needs their disks. A failure does not put the store into its failed state.
+     * Called by one thread, beside the other operations. By default it writes nothing, so the store counts as fast enough.
+     *
+     * @since 0.1.0
+     */
+    default void writeScratch() throws IOException {}
+
+    /**
      * Prepares to remove the bytes of truncated entries from the store's files, for {@code raftify compact}. The member then appends
      * an entry, truncates the log beyond it, and finishes the purge. Reads and writes continue meanwhile. By default, finishing fails.
      *

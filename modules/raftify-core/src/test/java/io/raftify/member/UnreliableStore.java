@@ -5,6 +5,7 @@ import io.raftify.member.peers.DiskIdentity;
 import io.raftify.node.StorageStatus;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.TermAndVote;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -119,6 +120,23 @@ public final class UnreliableStore implements MemberStore {
         }
     }
 
+    private void slowDownMeta() {
+        long end = System.nanoTime() + slowMetaNanos;
+        while (slowMetaNanos > 0 && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(end - System.nanoTime());
+        }
+    }
+
+    /** It has the lasting faults of a write of term or vote. */
+    @Override
+    public void writeScratch() throws IOException {
+        if (!passes(hanging) || metaFails) {
+            throw new IOException("the test's disk failed");
+        }
+        slowDownMeta();
+        real.writeScratch();
+    }
+
     @Override
     public byte @Nullable [] record(String name) {
         return real.record(name);
@@ -131,10 +149,7 @@ public final class UnreliableStore implements MemberStore {
             return false;
         }
         if (!name.equals(DiskIdentity.RECORD)) {
-            long end = System.nanoTime() + slowMetaNanos;
-            while (slowMetaNanos > 0 && System.nanoTime() - end < 0) {
-                LockSupport.parkNanos(end - System.nanoTime());
-            }
+            slowDownMeta();
             if (name.equals(TermAndVote.RECORD) && !passes(nextMeta.getAndSet(null))) {
                 return false;
             }

@@ -4,10 +4,15 @@ import static io.raftify.storage.Entries.configuration;
 import static io.raftify.storage.Entries.entries;
 import static io.raftify.storage.Entries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.raftify.internal.DataLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** What every store does that keeps its entries over a restart. */
@@ -47,6 +52,30 @@ public abstract class DurableStoreContract extends MemberStoreContract {
         assertThat(new TermAndVote(store).getTerm()).isEqualTo(4);
         assertThat(new TermAndVote(store).getVotedFor()).isEqualTo(new PeerId("n3", 0));
         assertThat(log.appendEntry(entry(106, 5))).isTrue();
+    }
+
+    @Test
+    void scratchWriteLeavesNothingBehindAndItsRemnantAfterACrashIsIgnored() throws IOException {
+        log.appendEntries(entries(1, 3));
+        Path scratch = Path.of(store.status().directory(), DataLayout.LOG, DataLayout.SCRATCH);
+        Files.write(scratch, new byte[1]);
+
+        reopen();
+        store.writeScratch();
+
+        assertThat(scratch).doesNotExist();
+        assertThat(log.getLastLogIndex()).isEqualTo(3);
+        assertThat(log.appendEntry(entry(4, 1))).isTrue();
+    }
+
+    @Test
+    void failedScratchWriteDoesNotFailTheStore() throws IOException {
+        Files.createDirectory(Path.of(store.status().directory(), DataLayout.LOG, DataLayout.SCRATCH));
+
+        assertThatThrownBy(store::writeScratch).isInstanceOf(IOException.class);
+
+        assertThat(store.failure()).isNull();
+        assertThat(log.appendEntry(entry(1, 1))).isTrue();
     }
 
     @Test

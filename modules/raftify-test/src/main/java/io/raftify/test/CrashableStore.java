@@ -71,6 +71,14 @@ final class CrashableStore implements MemberStore {
     }
 
     @Override
+    public void writeScratch() throws IOException {
+        if (crashed) {
+            throw new IOException("This member was killed.");
+        }
+        real.writeScratch();
+    }
+
+    @Override
     public void activate() {
         real.activate();
     }

@@ -90,6 +90,7 @@ public final class Applier {
     private volatile boolean snapshotPostponed;
     private volatile boolean closed;
     private volatile boolean working;
+    private volatile boolean capturing;
 
     /** Held while the state is replaced, and taken before this object's monitor. The engine passes over entries meanwhile. */
     private final Object replacing = new Object();
@@ -582,7 +583,7 @@ public final class Applier {
         StateSnapshot fixed;
         Checkpoint checkpoint;
         try {
-            fixed = state.snapshot();
+            fixed = capture();
             checkpoint = tables.freeze();
         } catch (RuntimeException | Error noSnapshot) {
             throw snapshotFailed(upTo.index(), noSnapshot);
@@ -610,6 +611,20 @@ public final class Applier {
                 stored.run();
             }
         };
+    }
+
+    private StateSnapshot capture() {
+        capturing = true;
+        try {
+            return state.snapshot();
+        } finally {
+            capturing = false;
+        }
+    }
+
+    /** Whether the state machine is capturing its state for a snapshot. */
+    boolean isCapturing() {
+        return capturing;
     }
 
     private void write(

@@ -53,6 +53,11 @@ public record ApplyParts(
         return stoppedAt == Replica.NOT_STOPPED ? engine : Math.min(engine, stoppedAt);
     }
 
+    /** The last entry that the apply thread has applied or passed over. The engine alone counts an entry only at the end of its batch. */
+    public long deliveredIndex(Consensus.State engine) {
+        return Math.max(engine.appliedIndex(), applied.known());
+    }
+
     /** The last index in the stored log or snapshot, also after the engine has stopped. */
     public long storedIndex(Consensus consensus) {
         return Math.max(consensus.storedIndex(), applier.snapshotIndex());

@@ -24,10 +24,12 @@ public final class Snapshots {
     private static final class Wanted extends CompletableFuture<Long> {
 
         private final long index;
+        private final boolean forBackup;
         private final long since = System.nanoTime();
 
-        Wanted(long index) {
+        Wanted(long index, boolean forBackup) {
             this.index = index;
+            this.forBackup = forBackup;
         }
     }
 
@@ -51,16 +53,24 @@ public final class Snapshots {
 
     /** Of everything that is applied now. */
     public CompletableFuture<Long> now() {
-        Wanted snapshot = new Wanted(applier.appliedIndex());
+        return request(false);
+    }
+
+    private CompletableFuture<Long> request(boolean forBackup) {
+        Wanted snapshot = new Wanted(applier.appliedIndex(), forBackup);
         wanted.add(snapshot);
         lookOnWorker();
         return snapshot;
     }
 
-    /** Like {@link #now}, once the event has happened. Unlike {@code thenCompose}, it does not wrap a failure. */
-    public CompletableFuture<Long> after(CompletableFuture<?> event) {
+    /**
+     * Like {@link #now}, once the event has happened. Unlike {@code thenCompose}, it does not wrap a failure.
+     *
+     * @param forBackup whether a scheduled backup needs the snapshot
+     */
+    public CompletableFuture<Long> after(CompletableFuture<?> event, boolean forBackup) {
         CompletableFuture<Long> snapshot = new CompletableFuture<>();
-        var unused = event.thenCompose(happened -> now().whenComplete((index, failure) -> {
+        var unused = event.thenCompose(happened -> request(forBackup).whenComplete((index, failure) -> {
             if (failure == null) {
                 snapshot.complete(index);
             } else {
@@ -68,6 +78,11 @@ public final class Snapshots {
             }
         }));
         return snapshot;
+    }
+
+    /** Whether commands wait for the capture of a snapshot that a scheduled backup needs. Does not block. */
+    public boolean isCapturingForBackup() {
+        return applier.isCapturing() && wanted.stream().anyMatch(each -> each.forBackup);
     }
 
     /** An entry was applied. On a small disk, a moment later may be too late for the snapshot by which the log gets shorter. */

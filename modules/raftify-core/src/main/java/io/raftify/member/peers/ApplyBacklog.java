@@ -4,6 +4,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.wire.MemberReport;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,13 @@ public final class ApplyBacklog {
     private final String self;
     private final PeerWatch peers;
     private final Lag lag = new Lag(0);
+
+    /** The part of the lag in which the peers that are further have stood still too. */
+    private final AtomicLong sharedNanos = new AtomicLong();
+
+    /** Used by the thread that calls {@link #furtherPeersStand}. */
+    private long toldAt = System.nanoTime();
+
     private volatile boolean behind;
     private volatile boolean betterCandidateExists;
 
@@ -25,33 +33,53 @@ public final class ApplyBacklog {
         this.peers = peers;
     }
 
-    /** To be called several times a second, by one thread. */
-    public void check(Consensus.State own) {
+    /**
+     * To be called several times a second, by one thread that never waits for the disk.
+     *
+     * @param stand whether some peers are further than this member, and none of those moves
+     */
+    public void furtherPeersStand(boolean stand) {
+        long now = System.nanoTime();
+        if (stand) {
+            sharedNanos.addAndGet(now - toldAt);
+        }
+        toldAt = now;
+    }
+
+    /**
+     * To be called several times a second, by one thread.
+     *
+     * @param delivered the last entry that this member has applied or passed over
+     */
+    public void check(Consensus.State own, long delivered) {
         long furthest = 0;
         boolean better = false;
         for (String voter : own.members().voters()) {
             MemberReport report = peers.report(voter);
             if (report != null && peers.isHeard(voter)) {
                 furthest = Math.max(furthest, report.getAppliedIndex());
-                better |= isBetterCandidate(report, own);
+                better |= isBetterCandidate(report, own, delivered);
             }
         }
         betterCandidateExists = better;
-        if (lag.catchesUp(own.appliedIndex(), furthest)) {
+        boolean catchesUp = lag.catchesUp(delivered, furthest);
+        long lagNanos = lag.nanos();
+        long ownNanos = lagNanos - sharedNanos.accumulateAndGet(lagNanos, Math::min);
+        if (catchesUp) {
             behind = false;
-        } else if (!behind && lag.nanos() > MAX_LAG.toNanos()) {
+        } else if (!behind && ownNanos > MAX_LAG.toNanos()) {
             behind = true;
             log.info(
                     "Member {} is more than {} s behind its peers (applied {} of {}), and is not ready until it catches up",
                     self,
                     MAX_LAG.toSeconds(),
-                    own.appliedIndex(),
+                    delivered,
                     furthest);
         }
     }
 
-    private static boolean isBetterCandidate(MemberReport peer, Consensus.State own) {
-        return own.appliedIndex() < Math.min(own.commitIndex(), peer.getAppliedIndex())
+    private static boolean isBetterCandidate(MemberReport peer, Consensus.State own, long delivered) {
+        return delivered < Math.min(own.commitIndex(), peer.getAppliedIndex())
                 && peer.getAppliedIndex() >= peer.getCommitIndex()
                 && peer.getLastIndex() >= own.lastIndex()
                 && !peer.getReentering()

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param declines whether it refuses to stand for election
  * @param declinesTransfer whether it refuses a leadership that is handed to it
  * @param step what it does now as the leader
+ * @param beginsTrial whether it now runs a {@link Trial}, and reports the result to the rule
  * @param leader the leader according to the pulses; null if no peer leads
  * @param late whether this member is behind with its work, so that its apply thread may not announce that leader soon
+ * @param furtherPeersStand whether some peers have applied more than this member, and all of those stand still
  * @param stalled what each stalled member waits for, including this one, by node id
  */
 record Assessment(
@@ -22,8 +24,10 @@ record Assessment(
         boolean declines,
         boolean declinesTransfer,
         Step step,
+        boolean beginsTrial,
         @Nullable Leader leader,
         boolean late,
+        boolean furtherPeersStand,
         SortedMap<String, Pulse.Obstacle> stalled) {
 
     /** A peer that says that it leads. */

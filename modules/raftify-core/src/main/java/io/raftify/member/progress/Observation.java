@@ -13,6 +13,7 @@ import java.util.Set;
  * @param followedTerm the last term whose leader its apply thread has announced
  * @param answers the evidence of all that it has answered, if it leads
  * @param paused whether it refuses commands on purpose, as during a switch to another build
+ * @param inDeposingQuery whether it is still in a query because of which it has stepped aside
  * @param arrived the peers from which any call has arrived since the previous observation
  */
 record Observation(
@@ -27,6 +28,8 @@ record Observation(
         ByteString answers,
         Comparison comparison,
         boolean paused,
+        Hold hold,
+        boolean inDeposingQuery,
         Set<String> arrived) {
 
     /** What the member could do for the cluster, if it is not stalled. */
@@ -38,6 +41,22 @@ record Observation(
         VOTES,
         /** It would also take commands as the leader. */
         LEADS
+    }
+
+    /** The work of the application for which the member's next command waits. */
+    enum Hold {
+        NONE,
+        QUERY,
+        /** A query of an effect or of a frequent job, which the next leader would soon start too. */
+        QUERY_THAT_FOLLOWS,
+        /** See {@link io.raftify.node.StallReferee.BlockingQuery#precedesToken}. */
+        QUERY_BEFORE_TOKEN,
+        /** The member captures its state for a scheduled backup. */
+        BACKUP_CAPTURE;
+
+        boolean isQuery() {
+            return this == QUERY || this == QUERY_THAT_FOLLOWS || this == QUERY_BEFORE_TOKEN;
+        }
     }
 
     /** How the member's results compare with those answers of its leader. */

@@ -8,6 +8,7 @@ import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
+import io.raftify.member.progress.Observation.Hold;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.node.Referee;
 import io.raftify.node.Role;
@@ -17,12 +18,19 @@ import java.util.function.BooleanSupplier;
 /**
  * Observes the parts of a member. It waits for no disk, log output or lock that those can hold up.
  *
+ * @param capturesBackup whether the member is capturing its state for a scheduled backup
  * @param caughtUp whether the member has caught up with a leader since its start
  */
-record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallParts calls, BooleanSupplier caughtUp) {
+record Observer(
+        Consensus consensus,
+        ApplyParts apply,
+        PeerParts peers,
+        CallParts calls,
+        BooleanSupplier capturesBackup,
+        BooleanSupplier caughtUp) {
 
     /** @param leaderAnswers see {@link ProgressRule#leaderAnswers} */
-    Observation observe(long followedTerm, Set<String> arrived, ByteString leaderAnswers) {
+    Observation observe(long followedTerm, Set<String> arrived, ByteString leaderAnswers, QueryHolds queries) {
         // The role comes between two readings of the term, so that it belongs to that term.
         long term = consensus.storedTerm();
         boolean leads = consensus.role() == Role.LEADER && consensus.storedTerm() == term;
@@ -42,6 +50,8 @@ record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallPart
                 answers,
                 new Comparison(leaderAnswers, referee().compareWith(leaderAnswers.toByteArray())),
                 leads && pausesOnPurpose(term),
+                capturesBackup.getAsBoolean() ? Hold.BACKUP_CAPTURE : queries.hold(),
+                queries.isInDeposingQuery(),
                 arrived);
     }
 
@@ -57,7 +67,7 @@ record Observer(Consensus consensus, ApplyParts apply, PeerParts peers, CallPart
     private Indexes indexes() {
         Consensus.State engine = consensus.peek();
         // In this order: the member stops before the engine counts an entry that it passes over.
-        long delivered = Math.max(engine.appliedIndex(), apply.applied().known());
+        long delivered = apply.deliveredIndex(engine);
         long stoppedAt = apply.applier().stoppedAt();
         long applied = stoppedAt == Replica.NOT_STOPPED
                 ? delivered

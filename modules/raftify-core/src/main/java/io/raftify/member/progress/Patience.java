@@ -8,22 +8,25 @@ import io.raftify.member.wire.Pulse;
  */
 final class Patience {
 
+    /** Enough to get from the shortest base to {@link Timing#longestWait}. */
     private static final int MAX_DOUBLINGS = 5;
 
     /** How many times the current patience a leader has to work without a stall. */
     private static final int CALM_FACTOR = 6;
 
     private final long base;
+    private final long longest;
     private long asideTerm;
     private int doublings;
     private long calm;
 
-    Patience(long baseNanos) {
-        this.base = baseNanos;
+    Patience(Timing timing) {
+        this.base = timing.firstPatience();
+        this.longest = Math.max(base, timing.longestWait());
     }
 
     long nanos() {
-        return base << doublings;
+        return Math.min(base << doublings, longest);
     }
 
     void steppedAside(long term) {

@@ -9,10 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The recent pulses of the other members. Not thread-safe. */
 final class PeerPulses {
+
+    private static final Comparator<Pulse> FITTER_LAST =
+            Comparator.comparing((Pulse pulse) -> !pulse.getInLongQuery()).thenComparingLong(Pulse::getStoredIndex);
 
     private final long lifetime;
     private final SortedMap<String, Pulse> pulses = new TreeMap<>();
@@ -86,11 +90,14 @@ final class PeerPulses {
                 .orElse(null);
     }
 
-    /** Of the voters that could lead at once and pass the test, the one with the longest log; null if there is none. */
+    /**
+     * Of the voters that could lead at once and pass the test, the one with the longest log; null if there is none. A voter in a long
+     * query comes last.
+     */
     @Nullable String candidate(Set<String> voters, Predicate<String> test) {
         return pulses.entrySet().stream()
                 .filter(peer -> voters.contains(peer.getKey()) && isFree(peer.getValue()) && test.test(peer.getKey()))
-                .max(Comparator.comparingLong(peer -> peer.getValue().getStoredIndex()))
+                .max(Map.Entry.comparingByValue(FITTER_LAST))
                 .map(Map.Entry::getKey)
                 .orElse(null);
     }
@@ -100,15 +107,28 @@ final class PeerPulses {
         return pulse.getMayLead() && !pulse.getSlowToStore() && !pulse.getSlowToApply();
     }
 
+    /** Whether nothing holds up the queries of the sender's callers. */
+    static boolean answersQueries(Pulse pulse) {
+        return pulse.getObstacle() == Pulse.Obstacle.NONE && !pulse.getSlowToApply() && !pulse.getInLongQuery();
+    }
+
+    /** Whether the sender has just shown that it can store a vote in time. A release that cannot show that is trusted. */
+    static boolean hasProof(Pulse pulse) {
+        return pulse.getProof() != Pulse.Proof.MISSING;
+    }
+
     /** Whether that peer could be elected and commit entries without this member. */
     boolean hasMajority(String candidate, Set<String> voters) {
+        return supporters(candidate, voters).count() > voters.size() / 2;
+    }
+
+    /** The pulses of the voters that would vote for that peer and store its entries, including its own. */
+    Stream<Pulse> supporters(String candidate, Set<String> voters) {
         Pulse own = of(candidate);
-        long supporters = voters.stream()
+        return voters.stream()
                 .filter(voter -> voter.equals(candidate) || own.getReachesList().contains(voter))
                 .map(this::of)
-                .filter(pulse -> pulse.getVotes() && !pulse.getSlowToStore())
-                .count();
-        return supporters > voters.size() / 2;
+                .filter(pulse -> pulse.getVotes() && !pulse.getSlowToStore());
     }
 
     /** An empty pulse if there is no recent one. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * lasts is <em>stalled</em>. It is then not ready and declines to lead, and if it leads, it steps aside.
  *
  * <p>Every member has entries to store and to apply. A leader also has commands and reads to answer, and the calls that its followers
- * try to deliver. The rule does not ask why any of that work stands still.
+ * try to deliver; {@link Leading} has its part of the rule.
  *
  * <p>This class has no clock, lock, thread or I/O, and it is not thread-safe.
  */
@@ -33,30 +33,19 @@ final class ProgressRule {
     /** A longer gap between two observations is a pause of this process, which is no evidence of anything. */
     private static final long LONGEST_STEP = 2 * PERIOD.toNanos();
 
-    /** The other durations are multiples of a <em>unit</em>: this, or the election timeout if that is longer. */
-    private static final Duration SHORTEST_UNIT = Duration.ofSeconds(1);
-
-    /** Leaves a unit and a half of the promised four for noticing the stall, and for the election. */
-    private static final double UNITS_TO_STEP_ASIDE = 2.5;
-
-    /** Longer than a leader takes to step aside, so that its stall makes no other member unready. */
-    private static final int UNITS_TO_STALL = 4;
-
     /** If nobody has been elected for this long, no other member could be, whatever their pulses say. */
     private static final int UNITS_TO_DECLINE = 5;
 
-    /** Followers that cannot reach their leader stay ready if it steps aside this soon. Otherwise no member might be ready afterwards. */
-    private static final int UNITS_TO_AWAIT_SUCCESSOR = 2 * UNITS_TO_STALL;
-
     private final String self;
-    private final long unit;
+    private final Timing timing;
     private final PeerPulses peers;
     private final Patience patience;
-    private final BiPredicate<Long, ByteString> endAnswers;
+    private final OwnProof proof;
 
     private final Stall storing = new Stall();
     private final Stall applying = new Stall();
-    private Leading leading = new Leading(0);
+    private final Leading.Shared shared;
+    private Leading leading;
 
     private long lookedAt;
     private long leaderless;
@@ -75,24 +64,26 @@ final class ProgressRule {
      * @param now by the monotonic clock, in nanoseconds
      * @param endAnswers see {@link io.raftify.node.StallReferee#endAnswers}
      */
-    ProgressRule(String self, Duration electionTimeout, long now, BiPredicate<Long, ByteString> endAnswers) {
-        this.endAnswers = endAnswers;
+    ProgressRule(String self, Timing timing, long now, BiPredicate<Long, ByteString> endAnswers) {
         this.self = self;
-        this.unit = Math.max(SHORTEST_UNIT.toNanos(), electionTimeout.toNanos());
-        this.peers = new PeerPulses(unit);
-        this.patience = new Patience((long) (UNITS_TO_STEP_ASIDE * unit));
+        this.timing = timing;
+        this.peers = new PeerPulses(timing.unit());
+        this.patience = new Patience(timing);
+        this.proof = new OwnProof(timing);
+        this.shared = new Leading.Shared(timing, peers, patience, storing, applying, endAnswers);
+        this.leading = new Leading(0, shared);
         this.lookedAt = now;
-    }
-
-    /** How long a pulse counts. Any thread may ask. */
-    Duration unit() {
-        return Duration.ofNanos(unit);
     }
 
     /** @param answer whether the pulse answers a call of this member */
     void heard(String peer, Pulse pulse, boolean answer) {
         peers.heard(peer, pulse, answer);
         patience.heard(pulse);
+    }
+
+    /** Ends the trial that an {@link Assessment} has begun. */
+    void trialEnded(long now, Trial trial) {
+        proof.trialEnded(now, trial);
     }
 
     /** The answers that the next observation compares; empty if no peer leads. */
@@ -113,8 +104,8 @@ final class ProgressRule {
         leaderless = leads || peers.leader() != null ? 0 : leaderless + elapsed;
         lookAtLog(elapsed, own.indexes());
 
-        if (leading.term != (leads ? own.term() : 0)) {
-            leading = new Leading(leads ? own.term() : 0);
+        if (leading.term() != (leads ? own.term() : 0)) {
+            leading = new Leading(leads ? own.term() : 0, shared);
         }
         Step step = leads ? leading.look(elapsed, own) : new Step.None();
         if (step instanceof Step.Resign) {
@@ -123,7 +114,7 @@ final class ProgressRule {
             asideFor = leading.obstacle();
             patience.steppedAside(own.term());
         }
-        Assessment assessment = assess(own, leads, step);
+        Assessment assessment = assess(now, own, leads, step);
         committedBefore = own.indexes().committed();
         return assessment;
     }
@@ -136,22 +127,19 @@ final class ProgressRule {
                 elapsed,
                 own.stored(),
                 own.last() > own.stored(),
-                others(storedElsewhere, peers.any(Pulse::getSlowToStore)));
+                Others.of(storedElsewhere, peers.any(Pulse::getSlowToStore)));
 
         // A member that receives no entries knows of the waiting work only from its peers.
-        Predicate<Pulse> further = peer -> peer.getAppliedIndex() > own.delivered();
+        Predicate<Pulse> further = furtherThan(own);
         applying.look(
                 elapsed,
                 own.delivered() + own.applied(),
                 peers.any(further) || own.committed() > own.delivered(),
-                others(peers.anyThatMoves(further), peers.any(Pulse::getSlowToApply)));
+                Others.of(peers.anyThatMoves(further), peers.any(Pulse::getSlowToApply)));
     }
 
-    private static Others others(boolean done, boolean slow) {
-        if (done) {
-            return Others.COULD;
-        }
-        return slow ? Others.SLOW_TOO : Others.UNKNOWN;
+    private static Predicate<Pulse> furtherThan(Indexes own) {
+        return peer -> peer.getAppliedIndex() > own.delivered();
     }
 
     /** Whether the leader has long received no call of this member. */
@@ -169,7 +157,7 @@ final class ProgressRule {
     }
 
     private boolean isStalled(Stall stall) {
-        return stall.blame() >= UNITS_TO_STALL * unit;
+        return stall.blame() >= timing.untilStalled();
     }
 
     private Obstacle obstacle(Observation own) {
@@ -206,132 +194,9 @@ final class ProgressRule {
         return own.committed() > own.delivered() ? Obstacle.APPLYING : Obstacle.ENTRIES;
     }
 
-    // The work of a leader
-
-    /** The stalls of this member in one term of its leadership. */
-    private final class Leading {
-
-        private final long term;
-        private final Stall entries = new Stall();
-        private final Stall commands = new Stall();
-        private final Stall reads = new Stall();
-
-        /** A follower sends pulses all the time. So if it answers while none of its calls arrives, it cannot deliver them. */
-        private final Map<String, Stall> deliveries = new TreeMap<>();
-
-        /** The same, for the readiness of the follower. That needs no successor. */
-        private final Map<String, Stall> silences = new TreeMap<>();
-
-        private long undelivered;
-        private boolean majorityIsSilent;
-
-        Leading(long term) {
-            this.term = term;
-        }
-
-        Step look(long elapsed, Observation own) {
-            Indexes log = own.indexes();
-            // A voter that has only come as far as a leader that is stuck in an entry may be about to get stuck in it
-            // too.
-            long proof = applying.isHeldUp() ? log.applied() + 1 : 0;
-            // Any voter can win the election, so one that differs is enough to stay.
-            boolean replaceable = successor(own, voter -> voter.getAppliedIndex() >= proof) != null
-                    && own.voters().stream().map(peers::of).noneMatch(Pulse::getDiffers);
-            boolean shared = applying.isHeldUp()
-                    && peers.any(Pulse::getSlowToApply)
-                    && !peers.any(peer -> peer.getAppliedIndex() > log.delivered());
-            Others others = others(replaceable, shared);
-
-            entries.look(elapsed, log.delivered() + log.applied(), log.committed() > log.delivered(), others);
-            commands.look(elapsed, own.commands().served(), own.commands().waiting() && !own.paused(), others);
-            reads.look(elapsed, own.reads().served(), own.reads().waiting(), others);
-            lookAtDeliveries(elapsed, own, others);
-
-            long blame = Math.max(Math.max(entries.blame(), undelivered), Math.max(commands.blame(), reads.blame()));
-            patience.led(elapsed, blame);
-            return blame >= patience.nanos() && replaceable
-                    ? stepAside(own, Math.max(proof, log.applied()))
-                    : new Step.None();
-        }
-
-        /** Drains until the voters have compared all answers of this leader, and a successor has applied that entry. */
-        private Step stepAside(Observation own, long applied) {
-            Predicate<Pulse> agrees = voter -> voter.getSameAnswers().equals(own.answers());
-            boolean compared = own.voters().stream()
-                    .map(peers::of)
-                    .filter(voter -> PeerPulses.isFree(voter) && voter.getStoredIndex() >= applied)
-                    .allMatch(agrees);
-            String successor = successor(own, agrees.and(voter -> voter.getAppliedIndex() >= applied));
-            return successor != null && compared && endAnswers.test(term, own.answers())
-                    ? new Step.Resign(successor)
-                    : new Step.Drain();
-        }
-
-        /** A voter that passes the test, and could lead without this member; null if there is none. */
-        private @Nullable String successor(Observation own, Predicate<Pulse> test) {
-            return peers.candidate(
-                    own.voters(), voter -> test.test(peers.of(voter)) && peers.hasMajority(voter, own.voters()));
-        }
-
-        /** One follower cannot tell which side is at fault, so only the time counts for which a majority has delivered nothing. */
-        private void lookAtDeliveries(long elapsed, Observation own, Others others) {
-            deliveries.keySet().retainAll(peers.all().keySet());
-            silences.keySet().retainAll(peers.all().keySet());
-            int majority = own.voters().size() / 2 + 1;
-            long silent = own.voters().stream()
-                    .filter(voter ->
-                            silences.containsKey(voter) && silences.get(voter).isHeldUp())
-                    .count();
-            majorityIsSilent = silent >= majority;
-            boolean stepsAsideSoon =
-                    majorityIsSilent && others == Others.COULD && patience.nanos() <= UNITS_TO_AWAIT_SUCCESSOR * unit;
-            Others otherCallers = stepsAsideSoon ? Others.UNKNOWN : Others.COULD;
-            for (String peer : peers.all().keySet()) {
-                boolean waiting = !own.arrived().contains(peer);
-                deliveries.computeIfAbsent(peer, name -> new Stall()).look(elapsed, 0, waiting, unlessHeldUp(others));
-                silences.computeIfAbsent(peer, name -> new Stall())
-                        .look(elapsed, 0, waiting, unlessHeldUp(otherCallers));
-            }
-            List<Long> blames = deliveries.entrySet().stream()
-                    .filter(delivery -> own.voters().contains(delivery.getKey()))
-                    .map(delivery -> delivery.getValue().blame())
-                    .sorted()
-                    .toList();
-            undelivered = blames.size() < majority ? 0 : blames.get(blames.size() - majority);
-        }
-
-        /** The transport stops reading from a peer that has too many unanswered calls, so a silence then shows nothing. */
-        private Others unlessHeldUp(Others others) {
-            return commands.isHeldUp() ? Others.UNKNOWN : others;
-        }
-
-        List<String> unheard() {
-            return silences.entrySet().stream()
-                    .filter(silence -> isStalled(silence.getValue()))
-                    .map(Map.Entry::getKey)
-                    .toList();
-        }
-
-        /** Whether this leader has long served only its own callers. */
-        boolean isUnreachable() {
-            return majorityIsSilent && !unheard().isEmpty();
-        }
-
-        /** The likeliest cause of the stall, for operators. */
-        Obstacle obstacle() {
-            if (undelivered >= patience.nanos()) {
-                return Obstacle.CALLERS;
-            }
-            if (storing.isHeldUp()) {
-                return Obstacle.DISK;
-            }
-            return entries.isHeldUp() ? Obstacle.APPLYING : Obstacle.ANSWERING;
-        }
-    }
-
     // Conclusions
 
-    private Assessment assess(Observation own, boolean leads, Step step) {
+    private Assessment assess(long now, Observation own, boolean leads, Step step) {
         Indexes log = own.indexes();
         Obstacle obstacle = obstacle(own);
         Verdict verdict = own.comparison().verdict();
@@ -350,8 +215,11 @@ final class ProgressRule {
                 .setSameAnswers(verdict == Verdict.SAME ? own.comparison().answers() : ByteString.EMPTY)
                 .addAllReaches(peers.reached())
                 .addAllUnheard(leads ? leading.unheard() : List.of())
+                .setAsksForProof(leads && leading.asksForProof())
+                .setInDeposingQuery(own.inDeposingQuery())
                 .setObstacle(obstacle);
         patience.describe(pulse);
+        proof.describe(now, pulse);
 
         boolean late = isServing(own) && (pulse.getSlowToApply() || pulse.getSlowToStore());
         // The peers do not hear of this obstacle, because the leader names itself as the cause.
@@ -363,9 +231,15 @@ final class ProgressRule {
                 obstacle != Obstacle.NONE && couldAnotherBeElected(own),
                 obstacle != Obstacle.NONE && peers.candidate(own.voters(), voter -> true) != null,
                 step,
+                pulse.getVotes() && isAskedForProof(own) && proof.beginTrial(now),
                 leaderByPulses(),
                 late,
+                peers.any(furtherThan(log)) && !peers.anyThatMoves(furtherThan(log)),
                 stalled(here));
+    }
+
+    private boolean isAskedForProof(Observation own) {
+        return own.voters().contains(self) && peers.any(Pulse::getAsksForProof);
     }
 
     /** A leader needs no incoming call. It needs no disk either, until too many entries wait for it. */
@@ -383,7 +257,7 @@ final class ProgressRule {
             return !pulse.getLeads()
                     && (pulse.getStoredIndex() >= own.indexes().last() || peers.hasMajority(voter, own.voters()));
         });
-        return candidate != null && leaderless < UNITS_TO_DECLINE * unit;
+        return candidate != null && leaderless < UNITS_TO_DECLINE * timing.unit();
     }
 
     private Assessment.@Nullable Leader leaderByPulses() {

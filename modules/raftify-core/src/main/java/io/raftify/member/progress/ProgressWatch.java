@@ -2,7 +2,9 @@ package io.raftify.member.progress;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberCall;
 import io.raftify.member.common.MemberContext;
@@ -14,6 +16,7 @@ import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
 import io.raftify.node.StallReferee;
 import io.raftify.transport.MemberTransport;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
@@ -43,17 +46,30 @@ public final class ProgressWatch implements AutoCloseable {
     private static final int MAX_WAITING_LOG_LINES = 16;
 
     private static final Assessment NOTHING_KNOWN = new Assessment(
-            Pulse.getDefaultInstance(), true, false, false, new Step.None(), null, false, Collections.emptySortedMap());
+            Pulse.getDefaultInstance(),
+            true,
+            false,
+            false,
+            new Step.None(),
+            false,
+            null,
+            false,
+            false,
+            Collections.emptySortedMap());
 
     private final MemberContext context;
     private final String self;
+    private final Timing timing;
     private final Consensus consensus;
+    private final Applier applier;
     private final PeerParts peers;
     private final CallParts calls;
     private final StallReferee referee;
     private final Observer observer;
     private final LeaderNews news;
+    private final QueryHolds holds;
     private final ScheduledExecutorService thread;
+    private final ExecutorService trials;
     private final ExecutorService logging;
     private final Set<String> arrived = ConcurrentHashMap.newKeySet();
 
@@ -71,26 +87,29 @@ public final class ProgressWatch implements AutoCloseable {
      */
     public ProgressWatch(
             MemberContext context,
+            Timing timing,
             Consensus consensus,
             ApplyParts apply,
+            Snapshots snapshots,
             PeerParts peers,
             CallParts calls,
             BooleanSupplier caughtUp,
             BiConsumer<Long, @Nullable String> leaderChanged) {
         this.context = context;
         this.self = context.self();
+        this.timing = timing;
         this.consensus = consensus;
+        this.applier = apply.applier();
         this.peers = peers;
         this.calls = calls;
-        this.referee = apply.applier().referee();
-        this.observer = new Observer(consensus, apply, peers, calls, caughtUp);
+        this.referee = applier.referee();
+        this.observer = new Observer(consensus, apply, peers, calls, snapshots::isCapturingForBackup, caughtUp);
         this.news = new LeaderNews(context.leader(), leaderChanged);
+        this.holds = new QueryHolds(timing, this::advise);
         this.rule = new ProgressRule(
-                self,
-                context.settings().electionTimeout(),
-                System.nanoTime(),
-                (term, answers) -> referee.endAnswers(term, answers.toByteArray()));
+                self, timing, System.nanoTime(), (term, answers) -> referee.endAnswers(term, answers.toByteArray()));
         this.thread = MemberThreads.clock(self + "-progress");
+        this.trials = MemberThreads.pool(self + "-progress-trial", 1, 1);
         this.logging = MemberThreads.pool(self + "-progress-log", 1, MAX_WAITING_LOG_LINES);
     }
 
@@ -114,7 +133,8 @@ public final class ProgressWatch implements AutoCloseable {
     private Assessment assess() {
         Set<String> callers = new HashSet<>(arrived);
         arrived.removeAll(callers);
-        Observation own = observer.observe(news.followedTerm(), callers, leaderAnswers());
+        holds.look(System.nanoTime(), referee.blockingQuery(), latest.pulse().getLeads());
+        Observation own = observer.observe(news.followedTerm(), callers, leaderAnswers(), holds);
         synchronized (rule) {
             return rule.look(System.nanoTime(), own);
         }
@@ -135,6 +155,10 @@ public final class ProgressWatch implements AutoCloseable {
         if (now.step() instanceof Step.Resign resign) {
             stepAside(now.pulse().getTerm(), resign.successor());
         }
+        if (now.beginsTrial()) {
+            inBackground(trials, this::runTrial);
+        }
+        peers.backlog().furtherPeersStand(now.furtherPeersStand());
         news.heard(now.leader(), now.late());
         if (!now.stalled().keySet().equals(before.stalled().keySet())) {
             referee.stalled(now.stalled().keySet());
@@ -146,6 +170,23 @@ public final class ProgressWatch implements AutoCloseable {
         consensus.resign(term, successor);
         news.steppedAside(term);
         inBackground(logging, () -> log.warn("Member {} steps aside for {} in term {}", self, successor, term));
+        holds.steppedAside(System.nanoTime());
+    }
+
+    private void runTrial() {
+        Trial trial = Trial.run(context.store(), applier::isInLongQuery);
+        synchronized (rule) {
+            rule.trialEnded(System.nanoTime(), trial);
+        }
+    }
+
+    private void advise(QueryHolds.Report report) {
+        inBackground(logging, () -> {
+            String advice = report.query().advice(report.held(), report.steppedAside());
+            if (advice != null) {
+                log.warn("Member {}: {}", self, advice);
+            }
+        });
     }
 
     private void sendPulse(Pulse own) {
@@ -155,7 +196,7 @@ public final class ProgressWatch implements AutoCloseable {
         MemberTransport transport = context.transport();
         for (String peer : peers.members().others()) {
             if (transport.connected(peer)) {
-                transport.call(peer, MemberCall.PULSE, payload, rule.unit(), (answer, failure) -> {
+                transport.call(peer, MemberCall.PULSE, payload, Duration.ofNanos(timing.unit()), (answer, failure) -> {
                     if (answer != null) {
                         hear(peer, answer, true);
                     }
@@ -274,6 +315,7 @@ public final class ProgressWatch implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        trials.shutdownNow();
         logging.shutdown();
     }
 }

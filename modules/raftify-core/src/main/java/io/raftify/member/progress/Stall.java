@@ -9,7 +9,14 @@ final class Stall {
         COULD,
         /** They are slow at the same work. */
         SLOW_TOO,
-        UNKNOWN
+        UNKNOWN;
+
+        static Others of(boolean could, boolean slow) {
+            if (could) {
+                return COULD;
+            }
+            return slow ? SLOW_TOO : UNKNOWN;
+        }
     }
 
     private long position;

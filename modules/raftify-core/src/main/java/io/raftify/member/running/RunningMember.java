@@ -35,6 +35,7 @@ import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.progress.ProgressWatch;
+import io.raftify.member.progress.Timing;
 import io.raftify.member.recovery.RecoveryParts;
 import io.raftify.member.standby.StandbyHost;
 import io.raftify.member.wire.MemberQuery;
@@ -120,7 +121,7 @@ public final class RunningMember implements Replica, PeerRules {
     private boolean ended;
     private volatile boolean caughtUp;
 
-    public RunningMember(MemberSetup setup, MemberStore store, FailStop failStop, int formatLimit) {
+    public RunningMember(MemberSetup setup, MemberStore store, FailStop failStop, int formatLimit, Timing timing) {
         this.settings = setup.settings();
         this.self = settings.nodeId();
         this.store = store;
@@ -151,8 +152,8 @@ public final class RunningMember implements Replica, PeerRules {
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
-        this.progress =
-                new ProgressWatch(context, consensus, apply, peers, calls, () -> caughtUp, listeners::leaderChanged);
+        this.progress = new ProgressWatch(
+                context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
         this.changes = ChangeParts.create(
                 context, consensus, peers, calls, referee, applier::isInLongQuery, progress::isStalled);
@@ -301,7 +302,7 @@ public final class RunningMember implements Replica, PeerRules {
             }
             changes.busyLeader().check();
             Consensus.State state = consensus.state();
-            peers.backlog().check(state);
+            peers.backlog().check(state, apply.deliveredIndex(state));
             peers.replication().check(state);
             peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
@@ -512,7 +513,12 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     public CompletableFuture<Long> snapshot() {
-        return snapshots.after(referee.pendingComparison());
+        return snapshots.after(referee.pendingComparison(), false);
+    }
+
+    /** See {@link RaftNode#snapshotForBackup}. */
+    public CompletableFuture<Long> snapshotForBackup() {
+        return snapshots.after(referee.pendingComparison(), true);
     }
 
     public CompletableFuture<CompactionReport> compact(long index, Duration timeout) {

@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.calls.Demand;
 import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
+import io.raftify.member.progress.Observation.Hold;
 import io.raftify.member.progress.Observation.Indexes;
+import io.raftify.member.progress.Outages.Service;
 import io.raftify.member.wire.Pulse;
 import io.raftify.node.StallReferee.Verdict;
 import java.time.Duration;
@@ -32,8 +34,15 @@ final class ModelCluster {
 
     private static final long TICK = 20;
     private static final long HEARTBEAT = 100;
+    private static final long NO_READ = -1;
     private static final int MAX_UNSTORED = 30;
-    private static final int MAX_IN_FLIGHT = 50;
+
+    /** The rule that the members follow. */
+    enum Rule {
+        CURRENT,
+        PREVIEW_7,
+        NEVER_STEPS_ASIDE
+    }
 
     /** What can be wrong with one member. */
     enum Fault {
@@ -62,6 +71,13 @@ final class ModelCluster {
         /** How many times longer than the others it takes for a command. */
         double slowness = 1;
 
+        long syncTime;
+
+        /** Whether it runs a release that neither asks for proofs nor gives them, and does not know what holds it up. */
+        boolean isPreview7;
+
+        int trials;
+
         @Nullable Assessment assessment;
 
         private final Set<String> arrived = new HashSet<>();
@@ -76,14 +92,19 @@ final class ModelCluster {
         private long lookAt;
         private long compared;
         private boolean draining;
+        private Hold work = Hold.NONE;
+        private long workEndsAt;
+        private boolean inDeposingQuery;
+        private boolean inTrial;
+        private long trialBegan;
+
+        /** The entry for which the query of this member's caller waits. */
+        private long readIndex = NO_READ;
 
         Member(String name) {
             this.name = name;
-            this.rule = new ProgressRule(
-                    name,
-                    Duration.ofMillis(electionTimeout),
-                    0,
-                    (ledTerm, last) -> endsAnswers && last.equals(answers()));
+            this.rule = new ProgressRule(name, timing, 0, (ledTerm, last) -> endsAnswers && last.equals(answers()));
+            this.isPreview7 = followed == Rule.PREVIEW_7;
             this.lookAt = random.nextLong(200);
         }
 
@@ -95,12 +116,21 @@ final class ModelCluster {
             return assessment != null && assessment.declines();
         }
 
+        void begin(Hold begun, long millis) {
+            work = begun;
+            workEndsAt = now + millis;
+        }
+
+        boolean isWorking() {
+            return work != Hold.NONE;
+        }
+
         private boolean stores() {
             return fault != Fault.WRITES_HANG && fault != Fault.SYNCS_HANG;
         }
 
         private boolean applies() {
-            return fault != Fault.WRITES_HANG && fault != Fault.APPLYING_HANGS;
+            return fault != Fault.WRITES_HANG && fault != Fault.APPLYING_HANGS && work == Hold.NONE;
         }
     }
 
@@ -109,12 +139,15 @@ final class ModelCluster {
     final List<Member> members = new ArrayList<>();
     final long electionTimeout;
     final SplittableRandom random;
+    final Outages outages = new Outages();
 
     /** The time that the next command takes to apply. */
     LongSupplier cost = () -> 0;
 
-    long syncTime;
     long commandEvery = 100;
+
+    /** Each caller waits for its result. Few callers therefore add no entries during a stall. */
+    int callers = 50;
 
     /** Whether the leader refuses commands on purpose. */
     boolean paused;
@@ -129,6 +162,8 @@ final class ModelCluster {
     int resignations;
     long now;
 
+    private final Rule followed;
+    private final Timing timing;
     private final Set<String> voters = new TreeSet<>();
     private final List<Long> costs = new ArrayList<>();
     private final Deque<Long> inFlight = new ArrayDeque<>();
@@ -137,12 +172,22 @@ final class ModelCluster {
     private long term = 1;
     private long served;
     private boolean refused;
-    private long servedOnFollowerAt;
-    private long longestOutage;
+    private long firstOfTerm;
     private long electionAt;
     private @Nullable Member asked;
 
-    ModelCluster(long seed, int size, long electionTimeout) {
+    /** The candidate whose votes are being stored. */
+    private @Nullable Member winner;
+
+    ModelCluster(long seed, int size, long electionTimeout, Rule followed) {
+        this(seed, size, electionTimeout, followed, followed == Rule.NEVER_STEPS_ASIDE ? Duration.ofDays(1) : null);
+    }
+
+    /** @param patience null for the default */
+    ModelCluster(long seed, int size, long electionTimeout, Rule followed, @Nullable Duration patience) {
+        Timing defaults = Timing.of(Duration.ofMillis(electionTimeout));
+        this.timing = patience == null ? defaults : defaults.withFirstPatience(patience);
+        this.followed = followed;
         this.random = new SplittableRandom(seed);
         this.electionTimeout = electionTimeout;
         for (int i = 1; i <= size; i++) {
@@ -168,9 +213,11 @@ final class ModelCluster {
 
     /** The longest time without a result for a follower's caller since the last call of this method. */
     long takeLongestOutage() {
-        long longest = Math.max(longestOutage, now - servedOnFollowerAt);
-        longestOutage = 0;
-        return longest;
+        return outages.takeLongest(Service.COMMANDS_OF_FOLLOWERS, now);
+    }
+
+    long unit() {
+        return Math.max(1_000, electionTimeout);
     }
 
     /** The machine stands still, and only the clocks go on. */
@@ -193,7 +240,11 @@ final class ModelCluster {
                 lead(leader);
             }
             members.forEach(this::work);
+            members.forEach(this::query);
             members.forEach(this::look);
+            if (leader != null && members.stream().anyMatch(Member::serves)) {
+                outages.served(Service.READINESS, now);
+            }
             afterEachTick.run();
         }
     }
@@ -205,7 +256,7 @@ final class ModelCluster {
     }
 
     private void lead(Member current) {
-        if (commandEvery > 0 && now % commandEvery == 0 && inFlight.size() < MAX_IN_FLIGHT) {
+        if (commandEvery > 0 && now % commandEvery == 0 && inFlight.size() < callers) {
             if (paused
                     || current.draining
                     || current.fault == Fault.ADMISSION_HANGS
@@ -233,9 +284,9 @@ final class ModelCluster {
         while (!inFlight.isEmpty() && inFlight.element() <= current.applied) {
             lastAnswered = inFlight.remove();
             served++;
+            outages.served(Service.COMMANDS, now);
             if (current.fault != Fault.PORT_BLOCKED) {
-                longestOutage = Math.max(longestOutage, now - servedOnFollowerAt);
-                servedOnFollowerAt = now;
+                outages.served(Service.COMMANDS_OF_FOLLOWERS, now);
             }
         }
     }
@@ -260,7 +311,16 @@ final class ModelCluster {
     }
 
     private void work(Member member) {
-        if (member.stores() && member.stored < member.last && (member.synced += TICK) >= syncTime) {
+        if (now >= member.workEndsAt) {
+            member.work = Hold.NONE;
+            member.inDeposingQuery = false;
+        }
+        if (member.inTrial && member.stores() && now - member.trialBegan >= member.syncTime) {
+            member.inTrial = false;
+            long took = TimeUnit.MILLISECONDS.toNanos(Math.max(member.syncTime, now - member.trialBegan - TICK));
+            member.rule.trialEnded(TimeUnit.MILLISECONDS.toNanos(now), new Trial(true, took, member.work.isQuery()));
+        }
+        if (member.stores() && member.stored < member.last && (member.synced += TICK) >= member.syncTime) {
             member.synced = 0;
             member.stored = member.last;
         }
@@ -275,6 +335,21 @@ final class ModelCluster {
         }
         if (leader != null && member.term == term) {
             member.followedTerm = term;
+        }
+    }
+
+    /** Each member has a caller that runs one linearizable query after another. */
+    private void query(Member member) {
+        Member current = leader;
+        boolean confirms =
+                current != null && current.committed >= firstOfTerm && (member == current || reaches(member, current));
+        if (member.readIndex == NO_READ && confirms) {
+            member.readIndex = current.committed;
+        }
+        boolean waitsBehindCommand = !member.applies() && member.applied < member.committed;
+        if (member.readIndex != NO_READ && member.applied >= member.readIndex && !waitsBehindCommand) {
+            member.readIndex = NO_READ;
+            outages.served(Service.QUERIES, now);
         }
     }
 
@@ -296,12 +371,19 @@ final class ModelCluster {
                 leads ? answers() : ByteString.EMPTY,
                 compare(member),
                 paused,
+                !member.isPreview7 && member.applied < member.committed ? member.work : Hold.NONE,
+                !member.isPreview7 && member.inDeposingQuery,
                 Set.copyOf(member.arrived));
         member.arrived.clear();
         refused &= !leads;
         Assessment assessment = member.rule.look(TimeUnit.MILLISECONDS.toNanos(now), own);
         member.assessment = assessment;
         member.draining = assessment.step() instanceof Step.Drain;
+        if (assessment.beginsTrial() && !member.isPreview7) {
+            member.trials++;
+            member.inTrial = true;
+            member.trialBegan = now;
+        }
         others(member).forEach(peer -> exchange(member, peer, assessment.pulse()));
         if (assessment.step() instanceof Step.Resign resign) {
             resign(member, resign.successor());
@@ -314,13 +396,19 @@ final class ModelCluster {
         }
         network.add(new Delivery(now + random.nextLong(40), () -> {
             to.arrived.add(from.name);
-            to.rule.heard(from.name, pulse, false);
+            to.rule.heard(from.name, asSent(from, pulse), false);
             Assessment answer = to.assessment;
             if (answer != null) {
-                network.add(
-                        new Delivery(now + random.nextLong(40), () -> from.rule.heard(to.name, answer.pulse(), true)));
+                network.add(new Delivery(
+                        now + random.nextLong(40), () -> from.rule.heard(to.name, asSent(to, answer.pulse()), true)));
             }
         }));
+    }
+
+    private static Pulse asSent(Member sender, Pulse pulse) {
+        return sender.isPreview7
+                ? pulse.toBuilder().clearAsksForProof().clearProof().build()
+                : pulse;
     }
 
     private void resign(Member former, String name) {
@@ -338,6 +426,7 @@ final class ModelCluster {
         assertThat(successor.differsFrom)
                 .as("the successor's first other result")
                 .isGreaterThan(lastAnswered);
+        former.inDeposingQuery = former.work.isQuery();
         resignations++;
         leader = null;
         asked = successor;
@@ -347,20 +436,39 @@ final class ModelCluster {
 
     /** The voter that was asked goes first. If it fails, any voter stands after each timeout. */
     private void elect() {
-        if (now < electionAt) {
-            return;
+        if (now >= electionAt && winner == null) {
+            stand(asked != null ? asked : members.get(random.nextInt(members.size())));
+            asked = null;
         }
-        Member candidate = asked != null ? asked : members.get(random.nextInt(members.size()));
-        asked = null;
+        if (now >= electionAt && winner != null) {
+            leader = winner;
+            winner = null;
+            leader.term = ++term;
+            append(leader, 0);
+            firstOfTerm = leader.last;
+        }
+    }
+
+    /**
+     * The candidate stores its own vote first. Each other voter then stores the term and its vote. As in the engine, a request for a vote
+     * lasts for one election timeout, and a candidacy for one to two.
+     */
+    private void stand(Member candidate) {
         electionAt = now + electionTimeout;
-        long votes = members.stream()
-                .filter(voter -> voter.stores() && (voter == candidate || reaches(candidate, voter)))
-                .count();
-        if (candidate.declines() || !candidate.stores() || votes <= members.size() / 2) {
+        List<Long> votes = others(candidate).stream()
+                .filter(voter -> voter.stores() && reaches(candidate, voter))
+                .map(voter -> 2 * voter.syncTime)
+                .filter(millis -> millis < electionTimeout)
+                .sorted()
+                .toList();
+        int needed = members.size() / 2;
+        if (candidate.declines() || !candidate.stores() || votes.size() < needed) {
             return;
         }
-        leader = candidate;
-        candidate.term = ++term;
-        append(candidate, 0);
+        long duration = candidate.syncTime + votes.get(needed - 1);
+        if (duration < electionTimeout + random.nextLong(electionTimeout)) {
+            winner = candidate;
+            electionAt = now + duration;
+        }
     }
 }

@@ -1,14 +1,13 @@
 package io.raftify.member.progress;
 
+import static io.raftify.member.progress.ModelRounds.assertServe;
+import static io.raftify.member.progress.ModelRounds.rounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.progress.ModelCluster.Fault;
 import io.raftify.member.progress.ModelCluster.Member;
-import io.raftify.testing.TestRounds;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,9 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Drives the rule in simulated time, so the durations here are exact. */
 class ProgressRuleTests {
-
-    private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", TestRounds.of(2, 10));
 
     @ParameterizedTest
     @EnumSource(
@@ -121,7 +117,8 @@ class ProgressRuleTests {
             cluster.members.forEach(member -> member.slowness = 1 + cluster.random.nextDouble(0.5));
             cluster.commandEvery = 20;
             cluster.cost = () -> cluster.random.nextLong(1_500);
-            cluster.syncTime = cluster.random.nextLong(8_000);
+            long syncTime = cluster.random.nextLong(8_000);
+            cluster.members.forEach(member -> member.syncTime = syncTime);
             cluster.run(60_000);
 
             assertThat(cluster.resignations).isZero();
@@ -345,30 +342,7 @@ class ProgressRuleTests {
                 .isEmpty();
     }
 
-    private static void assertServe(List<Member> members) {
-        for (Member member : members) {
-            if (!member.serves()) {
-                throw new AssertionError(member.name + " is not ready: " + member.assessment);
-            }
-        }
-    }
-
     private static long unit(ModelCluster cluster) {
-        return Math.max(1_000, cluster.electionTimeout);
-    }
-
-    private static void rounds(List<Integer> sizes, Consumer<ModelCluster> scenario) {
-        for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            int size = sizes.get(random.nextInt(sizes.size()));
-            long timeout = List.of(300, 1_000, 1_000, 3_000).get(random.nextInt(4));
-            ModelCluster cluster = new ModelCluster(random.nextLong(), size, timeout);
-            try {
-                cluster.run(1_000 + random.nextLong(1_000));
-                scenario.accept(cluster);
-            } catch (AssertionError failed) {
-                throw new AssertionError("-Draftify.test.seed=" + seed + ": " + failed.getMessage(), failed);
-            }
-        }
+        return cluster.unit();
     }
 }

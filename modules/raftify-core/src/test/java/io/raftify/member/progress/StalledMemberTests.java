@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real members, of which one runs but makes no progress. The fault lasts until the others have served. */
 class StalledMemberTests {
@@ -63,6 +65,11 @@ class StalledMemberTests {
     }
 
     private final Map<String, CompletableFuture<Void>> blocked = new ConcurrentHashMap<>();
+
+    /** By node id, the line in which a member gets stuck until it is healed. */
+    private final Map<String, String> stuckIn = new ConcurrentHashMap<>();
+
+    private final CompletableFuture<Void> healed = new CompletableFuture<>();
     private final AtomicInteger lines = new AtomicInteger();
     private TestCluster cluster;
 
@@ -238,9 +245,83 @@ class StalledMemberTests {
         cluster.running().forEach(member -> begin(Fault.BLOCKED_APPLYING, member));
         CompletableFuture<byte[]> slow = propose(cluster.follower(), "slow");
 
-        assertStaysLeaderAndAllAreReady(leader);
+        assertStaysLeaderAndAllAreReady(leader, LONG_ENOUGH);
         heal();
         assertThat(new String(slow.join(), UTF_8)).isEqualTo("2");
+    }
+
+    /** The members are stuck in the same line, or each in another one. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void allStayReadyWhileTheyAreStuckInTheMiddleOfABatch(int distance) {
+        Member leader = cluster.leader();
+        List<Member> members = cluster.running();
+        for (int i = 0; i < members.size(); i++) {
+            stuckIn.put(members.get(i).name, "line " + (8 + i * distance));
+            begin(Fault.BLOCKED_APPLYING, members.get(i));
+        }
+        long before = leader.status().lastIndex();
+        List<CompletableFuture<byte[]>> calls = IntStream.rangeClosed(1, 16)
+                .mapToObj(line -> propose(leader, "line " + line))
+                .toList();
+        await().atMost(DEADLINE).until(() -> leader.status().lastIndex() >= before + 16);
+        unblock();
+
+        assertStaysLeaderAndAllAreReady(leader, LONG_ENOUGH.multipliedBy(2));
+        heal();
+        calls.forEach(CompletableFuture::join);
+        assertThat(leader.read()).hasSize(17);
+    }
+
+    @Test
+    @Tag("slow")
+    void leaderStaysWhileEverySyncIsTooSlowForAnElection() {
+        Member leader = cluster.leader();
+        cluster.running().forEach(member -> slowDown(member, Duration.ofMillis(1_200)));
+        begin(Fault.BLOCKED_APPLYING, leader);
+        CompletableFuture<byte[]> waiting = propose(cluster.follower(), "waits");
+
+        assertStaysLeaderWhileFollowersAnswerQueries(leader, LONG_ENOUGH.multipliedBy(2));
+        unblock();
+        assertThat(new String(waiting.join(), UTF_8)).isEqualTo("2");
+        assertThat(leader.status().leading()).isTrue();
+    }
+
+    @Test
+    @Tag("slow")
+    void leaderStaysWhileTheIdleDisksOfItsFollowersHangToo() {
+        Member leader = cluster.leader();
+        // The leader cannot step aside until the other disks hang, however late that is.
+        others(leader).forEach(follower -> ((UnreliableStore) follower.store()).slowMeta(DEADLINE));
+        begin(Fault.FROZEN_VOLUME, leader);
+        CompletableFuture<byte[]> waiting = propose(cluster.follower(), "waits");
+        await().atMost(DEADLINE)
+                .until(() -> others(leader).stream()
+                        .allMatch(follower -> follower.ledger.lines().contains("waits")));
+        others(leader).forEach(follower -> begin(Fault.HANGING_SYNCS, follower));
+        others(leader).forEach(follower -> ((UnreliableStore) follower.store()).slowMeta(Duration.ZERO));
+
+        assertStaysLeaderWhileFollowersAnswerQueries(leader, LONG_ENOUGH);
+        heal();
+        assertThat(new String(waiting.join(), UTF_8)).isEqualTo("2");
+    }
+
+    @Test
+    @Tag("slow")
+    void electionSucceedsWithoutTheFormerLeaderAtTheSlowestSyncThatPasses() {
+        Member sick = cluster.leader();
+        // The real write takes the rest.
+        Duration slowest = Duration.ofNanos(
+                        Timing.of(TestCluster.ELECTION_TIMEOUT).slowestWrite())
+                .minusMillis(20);
+        assertThat(slowest).isGreaterThan(Duration.ofMillis(300));
+        others(sick).forEach(follower -> slowDown(follower, slowest));
+        begin(Fault.FROZEN_VOLUME, sick);
+
+        assertOthersServe(sick);
+
+        assertThat(others(sick)).anyMatch(member -> member.status().leading());
     }
 
     @Test
@@ -259,8 +340,25 @@ class StalledMemberTests {
         assertThat(new String(waiting.join(), UTF_8)).isEqualTo("2");
     }
 
-    private void assertStaysLeaderAndAllAreReady(Member leader) {
-        await().during(LONG_ENOUGH)
+    private static void slowDown(Member member, Duration perSync) {
+        ((UnreliableStore) member.store()).slow(perSync);
+        ((UnreliableStore) member.store()).slowMeta(perSync);
+    }
+
+    private void assertStaysLeaderWhileFollowersAnswerQueries(Member leader, Duration time) {
+        await().during(time)
+                .atMost(DEADLINE)
+                .failFast(() -> {
+                    assertThat(leader.status().leading()).as("the leader stays").isTrue();
+                    assertThat(others(leader))
+                            .allMatch(follower -> follower.status().caughtUp());
+                })
+                .untilAsserted(() -> others(leader)
+                        .forEach(follower -> assertThat(follower.read()).contains("begin")));
+    }
+
+    private void assertStaysLeaderAndAllAreReady(Member leader, Duration time) {
+        await().during(time)
                 .atMost(DEADLINE)
                 .failFast(() -> !leader.status().leading())
                 .untilAsserted(() -> {
@@ -327,8 +425,13 @@ class StalledMemberTests {
         }
     }
 
-    private void heal() {
+    private void unblock() {
         blocked.values().forEach(block -> block.complete(null));
+    }
+
+    private void heal() {
+        healed.complete(null);
+        unblock();
         cluster.running().forEach(member -> ((UnreliableStore) member.store()).heal());
         cluster.heal();
     }
@@ -346,6 +449,9 @@ class StalledMemberTests {
         public byte[] apply(CommittedCommand command) {
             blocked.getOrDefault(member.name, CompletableFuture.completedFuture(null))
                     .join();
+            if (new String(command.bytes(), UTF_8).equals(stuckIn.get(member.name))) {
+                healed.join();
+            }
             return member.ledger.apply(command);
         }
 

@@ -140,6 +140,13 @@ final class LmdbMemberStore extends DiskStore {
                 Environment.Change.NONE);
     }
 
+    /** A commit of LMDB waits for the disk twice: for its pages, and then for its meta page. */
+    @Override
+    public void writeScratch() throws IOException {
+        super.writeScratch();
+        super.writeScratch();
+    }
+
     @Override
     public Purge beginPurge() {
         return this::rewrite;
