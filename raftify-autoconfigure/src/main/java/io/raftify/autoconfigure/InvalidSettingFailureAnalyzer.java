@@ -18,6 +18,7 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
             Map.entry("join", "raftify.cluster.join"),
             Map.entry("electionTimeout", "raftify.election.timeout"),
             Map.entry("heartbeatInterval", "raftify.election.heartbeat-interval"),
+            Map.entry("stepAsideAfter", "raftify.election.step-aside-after"),
             Map.entry("noMajorityTimeout", "raftify.cluster.no-majority-timeout"),
             Map.entry("maxPendingProposals", "raftify.proposal.max-pending"),
             Map.entry("maxPendingBytes", "raftify.proposal.max-pending-bytes"),
@@ -68,6 +69,9 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
             case "heartbeatInterval", "electionTimeout" ->
                 "Set 'raftify.election.heartbeat-interval' to at most half of"
                         + " 'raftify.election.timeout', or leave it out: it is a tenth of the election timeout then.";
+            case "stepAsideAfter" ->
+                "Raise 'raftify.election.step-aside-after', or remove it. Give it a unit, as in '80s', because a number"
+                        + " without a unit means milliseconds.";
             case "maxFrameSize" ->
                 "Set 'raftify.transport.max-frame-size' to at least 'raftify.proposal.max-size' and"
                         + " 1MB more, or lower 'raftify.proposal.max-size'.";

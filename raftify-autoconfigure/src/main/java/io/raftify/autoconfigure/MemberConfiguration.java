@@ -17,6 +17,7 @@ import io.raftify.tls.CertificateWatch;
 import io.raftify.tls.Certificates;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +105,10 @@ class MemberConfiguration {
         RepairSettings configured = MemberSettings.repair(properties.repair());
         if (configured.automatic()) {
             node.configureRepair(configured);
+        }
+        Duration stepAsideAfter = properties.election().stepAsideAfter();
+        if (stepAsideAfter != null) {
+            node.stepAsideAfter(stepAsideAfter);
         }
         format.applyTo(node, Compatibility.of(context.getEnvironment()));
         TransportSecurity security = settings.security();

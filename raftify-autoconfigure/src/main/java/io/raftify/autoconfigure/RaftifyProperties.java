@@ -54,9 +54,13 @@ record RaftifyProperties(
      * @param timeout Time without a leader after which a follower begins an election.
      * @param heartbeatInterval How often an idle leader says that it is there. Default is a tenth of the election
      *     timeout.
+     * @param stepAsideAfter How long a leader may stall before it steps aside, whatever the cause. The default and the minimum
+     *     is 2.5 seconds, or 2.5 election timeouts if that is longer.
      */
     record Election(
-            @DefaultValue("1s") Duration timeout, @Nullable Duration heartbeatInterval) {}
+            @DefaultValue("1s") Duration timeout,
+            @Nullable Duration heartbeatInterval,
+            @Nullable Duration stepAsideAfter) {}
 
     /**
      * @param timeout Time by which the caller of a command learns its fate.

@@ -178,7 +178,7 @@ final class BackupJob {
         long committed = await(node.readIndex(QUORUM_TIMEOUT));
         // The snapshot's index may omit entries without a command, and so be lower than that of an earlier leader's
         // backup.
-        long index = Math.max(committed, await(node.snapshot()));
+        long index = Math.max(committed, await(node.snapshotForBackup()));
         // A snapshot that reaches into the next term could get the name of that leader's backup, and replace it.
         if (!stillLeads(clusterId) || node.status().term() != term) {
             throw new IOException("this member has lost the leadership during the snapshot");

@@ -237,6 +237,17 @@ class FailureAnalyzersTests {
     }
 
     @Test
+    void stepAsideAfterLessThanTwoAndAHalfElectionTimeouts() {
+        FailureAnalysis analysis =
+                start(Application.class, "raftify.election.timeout=2s", "raftify.election.step-aside-after=4999ms");
+
+        assertThat(analysis.getDescription())
+                .contains("'raftify.election.step-aside-after'")
+                .contains("at least 5000ms");
+        assertThat(analysis.getAction()).contains("Raise 'raftify.election.step-aside-after'");
+    }
+
+    @Test
     void frameSmallerThanAProposal() {
         FailureAnalysis analysis =
                 start(Application.class, "raftify.proposal.max-size=10MB", "raftify.transport.max-frame-size=8MB");

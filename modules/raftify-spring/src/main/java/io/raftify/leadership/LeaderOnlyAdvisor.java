@@ -1,9 +1,14 @@
 package io.raftify.leadership;
 
+import io.raftify.leadership.work.LeaderWork;
+import io.raftify.leadership.work.LeaderWork.Job;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Pointcut;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AbstractPointcutAdvisor;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
@@ -31,6 +36,7 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
      * @since 0.1.0
      */
     public LeaderOnlyAdvisor(Supplier<Leadership> leadership, boolean enabled) {
+        JobCalls calls = new JobCalls();
         this.advice = (MethodInterceptor) call -> {
             boolean suspending = KotlinDetector.isSuspendingFunction(call.getMethod());
             Class<?> result = suspending
@@ -41,8 +47,13 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
                         "@LeaderOnly needs a method that returns nothing, since on other members there is nothing"
                                 + " to return: " + call.getMethod());
             }
-            if (enabled && leadership.get().token().isPresent()) {
-                return call.proceed();
+            Job job =
+                    Job.of(AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis())), call.getMethod());
+            Duration period = calls.sincePrevious(job);
+            if (enabled && leadership.get().provenTerm().isPresent()) {
+                try (LeaderWork unused = LeaderWork.beginJob(job, period)) {
+                    return call.proceed();
+                }
             }
             return suspending && COROUTINES_AS_MONO ? Mono.empty() : null;
         };

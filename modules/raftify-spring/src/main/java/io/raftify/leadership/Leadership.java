@@ -1,5 +1,6 @@
 package io.raftify.leadership;
 
+import io.raftify.leadership.work.LeaderWork;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
@@ -28,6 +29,12 @@ public final class Leadership {
      *     if it does not lead, or cannot prove it
      */
     public OptionalLong token() {
+        LeaderWork.tokenRequested();
+        return provenTerm();
+    }
+
+    /** The result of {@link #token()}, for a check that is not the application's own. */
+    OptionalLong provenTerm() {
         if (node == null) {
             return OptionalLong.empty();
         }

@@ -8,6 +8,7 @@ import io.raftify.node.LeaderNotes;
 import io.raftify.node.MigratedKeys;
 import io.raftify.node.PeerTables;
 import io.raftify.node.RaftNode;
+import io.raftify.node.StallReferee.BlockingQuery;
 import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
@@ -580,6 +581,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         @Override
         public ExposureLimit exposureLimit() {
             return guarded.exposureLimit();
+        }
+
+        @Override
+        public @Nullable BlockingQuery blockingQuery() {
+            return gate.blockingQueries().current();
         }
 
         @Override

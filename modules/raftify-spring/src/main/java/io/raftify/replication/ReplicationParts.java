@@ -212,6 +212,7 @@ final class ReplicationParts {
         BeanCatalog.Contents found = discovery.discover(deployments.isEnabled());
         retired = RetiredBeans.of(beanFactory, found.beans());
 
+        gate.blockingQueries().jobsWithToken(discovery.jobsWithToken());
         exits.begin(found.beans(), beanFactory);
         CommandAnalysis commands = new CommandAnalysis(found.beans(), files, discovery.doubtfulCommands());
         AtomicScopes scopes = new AtomicScopes(state, found.beans(), commands);

@@ -27,7 +27,8 @@ record Collaborators(
 
     private static final int MAX_ELEMENTS = 1_000;
 
-    Reach reachOf(Collection<Signature> entries) {
+    /** Reads all code and objects that the entries lead to. */
+    HeldObjects follow(Collection<Signature> entries) {
         HeldObjects objects = new HeldObjects(files, code::contains, this);
         CallGraph graph = objects.graph();
         for (Application.Bean bean : application.replicatedBeans()) {
@@ -38,6 +39,11 @@ record Collaborators(
         state.valueClasses().filter(Collaborators::hasKnownObjects).forEach(graph::hold);
         entries.forEach(graph::call);
         complete(objects);
+        return objects;
+    }
+
+    Reach reachOf(Collection<Signature> entries) {
+        HeldObjects objects = follow(entries);
         Reach reach = new Reach(this, objects, entries);
         if (!new Validators(reach).addCalls()) {
             return reach;

@@ -1,6 +1,7 @@
 package io.raftify.replication.call;
 
 import io.raftify.annotation.ReadConsistency;
+import io.raftify.leadership.work.LeaderWork;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadBound;
 import io.raftify.node.ReadUnavailableException;
@@ -150,6 +151,7 @@ public final class QueryCaller {
         private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
         private final @Nullable CallProgress remote = CallProgress.current();
         private final @Nullable Executor executor = CallProgress.executorOf(remote);
+        private final @Nullable LeaderWork leaderWork = LeaderWork.current();
         private final ObservedCall observed;
 
         /** Null if the query must be answered here. */
@@ -340,7 +342,7 @@ public final class QueryCaller {
             return snapshotTimeout == null
                     ? locked(() -> {
                         observed.answered();
-                        return query.run();
+                        return gate.blockingQueries().run(leaderWork, observed.name(), query);
                     })
                     : onSnapshot(snapshotTimeout, query);
         }

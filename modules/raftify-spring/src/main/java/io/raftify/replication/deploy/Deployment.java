@@ -578,6 +578,11 @@ public final class Deployment implements Referee, AutoCloseable {
     }
 
     @Override
+    public @Nullable BlockingQuery blockingQuery() {
+        return state.blockingQuery();
+    }
+
+    @Override
     public boolean mayTakeOver() {
         return run().steppingAside.mayTakeOver();
     }

@@ -1,5 +1,6 @@
 package io.raftify.replication.deploy;
 
+import io.raftify.node.StallReferee.BlockingQuery;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.FieldPart;
@@ -31,6 +32,9 @@ public interface LocalState {
     Supplier<List<FieldPart>> capture(boolean confirmed);
 
     ExposureLimit exposureLimit();
+
+    /** See {@link io.raftify.node.StallReferee#blockingQuery}. */
+    @Nullable BlockingQuery blockingQuery();
 
     /** The names of the commands with these hash codes. */
     Set<String> commandNames(Set<Integer> hashCodes);

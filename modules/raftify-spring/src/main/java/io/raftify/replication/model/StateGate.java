@@ -41,6 +41,7 @@ public final class StateGate implements StateAccess {
     private volatile CountDownLatch verified = new CountDownLatch(0);
 
     private final Exposure exposure = new Exposure();
+    private final BlockingQueries blockingQueries = new BlockingQueries();
     private final LongSupplier clock;
     private final CommandTurn turn;
 
@@ -57,6 +58,10 @@ public final class StateGate implements StateAccess {
     /** What may leave this member, because it is known to be the state that counts. */
     public Exposure exposure() {
         return exposure;
+    }
+
+    public BlockingQueries blockingQueries() {
+        return blockingQueries;
     }
 
     public Inside inside() {
@@ -101,7 +106,9 @@ public final class StateGate implements StateAccess {
         long delay = 0;
         if (!lock.writeLock().tryLock()) {
             long since = clock.getAsLong();
+            blockingQueries.commandWaits();
             lock.writeLock().lock();
+            blockingQueries.commandContinues();
             delay = clock.getAsLong() - since;
         }
         inside.set(Inside.COMMAND);

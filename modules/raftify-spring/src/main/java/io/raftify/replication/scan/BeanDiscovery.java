@@ -1,6 +1,7 @@
 package io.raftify.replication.scan;
 
 import io.raftify.annotation.Deterministic.Kind;
+import io.raftify.leadership.work.LeaderWork.Job;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.DeterminismCheck;
@@ -30,6 +31,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,6 +70,7 @@ public final class BeanDiscovery {
     private final Map<String, Distrust> distrusted = new TreeMap<>();
     private Map<String, String> settingValues = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
+    private Set<Job> jobsWithToken = Set.of();
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
     public BeanDiscovery(
@@ -119,11 +122,13 @@ public final class BeanDiscovery {
         BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
         Refusals refusals = new Refusals();
         Map<CheckedBean, Application.Bean> scanned = new LinkedHashMap<>();
+        Set<Class<?>> types = new LinkedHashSet<>();
         for (String name : beanFactory.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(name);
             if (type == null || isMock(name, type)) {
                 continue;
             }
+            types.add(type);
             CheckedBean checked = new CheckedBean(Proxies.displayName(name), type);
             refusals.attempt(() -> {
                 tasks.addEffects(checked, beanFactory);
@@ -153,6 +158,7 @@ public final class BeanDiscovery {
             bytecode.checkTogether(objects, scanned.keySet(), found.beans(), refusals);
             noteUnreadCode(analysis.unread());
             report(objects, scanned.keySet(), found.beans(), analysis);
+            jobsWithToken = JobsWithToken.find(beanFactory, types, objects, files);
         });
         refusals.throwIfAny();
         new TransientCheck(analysis.transientReads(), codecs)
@@ -233,6 +239,11 @@ public final class BeanDiscovery {
     /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover}. */
     public @Nullable Set<Field> fieldsOfOtherCode() {
         return fieldsOfOtherCode;
+    }
+
+    /** The {@code @LeaderOnly} methods that can ask for their fencing token. Known after {@link #discover}. */
+    public Set<Job> jobsWithToken() {
+        return jobsWithToken;
     }
 
     /** The code that beans call is checked only to give advice, so a gap in that check is advice too. */

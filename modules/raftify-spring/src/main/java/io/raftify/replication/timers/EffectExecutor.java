@@ -2,6 +2,7 @@ package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
 import io.raftify.internal.DaemonThreads;
+import io.raftify.leadership.work.LeaderWork;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -74,7 +75,7 @@ final class EffectExecutor implements AutoCloseable {
                     timeouts.schedule(this::timeOut, effect.timeout().toNanos(), TimeUnit.NANOSECONDS);
             Future<?> interrupt = timeouts.schedule(this::interrupt, interruptAfter.toNanos(), TimeUnit.NANOSECONDS);
             Throwable thrown = null;
-            try {
+            try (LeaderWork unused = LeaderWork.beginEffect(effect.task())) {
                 effect.invoke(key, attempt);
             } catch (Throwable failure) {
                 thrown = failure;

@@ -1,0 +1,53 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.replication.analysis.CallGraph.Body;
+import io.raftify.replication.analysis.CallGraph.Node;
+import io.raftify.replication.analysis.CallGraph.Signature;
+import io.raftify.replication.bytecode.ApplicationCode;
+import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Walk;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds out whether a method of a bean can lead to certain other methods. It skips code that it cannot read. Not thread-safe. */
+@NullMarked
+public final class CallSearch {
+
+    private final Collaborators collaborators;
+
+    /**
+     * Prepares the search.
+     *
+     * @param beans the classes whose methods will be searched
+     * @param ownForm the interface of beans that serialize themselves
+     */
+    public CallSearch(ClassFiles files, Application application, Collection<Class<?>> beans, Class<?> ownForm) {
+        ApplicationCode code = new ApplicationCode(Stream.concat(application.replicatedTypes().stream(), beans.stream())
+                .toList());
+        StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
+        this.collaborators = new Collaborators(files.open(), application, code, state, unread -> {});
+    }
+
+    /** Whether the code that runs when the method is called on that bean can call one of the wanted methods. */
+    public boolean leadsTo(Class<?> bean, Method method, Collection<Method> wanted) {
+        List<Signature> entry = List.of(CallGraph.signatureOf(bean, method));
+        CallGraph graph = collaborators.follow(entry).graph();
+        return Walk.<Node>from(entry, node -> graph.successors(node).stream()).stream()
+                .anyMatch(node -> wanted.stream().anyMatch(each -> standsFor(node, each)));
+    }
+
+    /** The graph has the bodies of the application's methods, and only the calls of a library's. */
+    private static boolean standsFor(Node node, Method method) {
+        if (node instanceof Body body) {
+            return is(method, body.owner(), body.method().name + body.method().desc);
+        }
+        return node instanceof Signature call && is(method, call.owner(), call.name() + call.descriptor());
+    }
+
+    private static boolean is(Method method, Class<?> owner, String signature) {
+        return method.getDeclaringClass() == owner && Classes.signature(method).equals(signature);
+    }
+}
