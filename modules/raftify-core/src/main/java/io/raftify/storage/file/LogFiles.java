@@ -278,12 +278,7 @@ final class LogFiles implements Closeable {
             setLastSynced(last);
             synced.setLength(Long.BYTES + Integer.BYTES);
             spent.delete();
-            places.writeLock().lock();
-            try {
-                removeSpent(Runnable::run); // The first write may need the room.
-            } finally {
-                places.writeLock().unlock();
-            }
+            removeSpent(Runnable::run); // The first write may need the room.
         }
         repaired = true;
     }
@@ -406,10 +401,10 @@ final class LogFiles implements Closeable {
         alone.lock();
         try {
             apply(bytes, 0, file);
-            removeSpent(freeing);
         } finally {
             alone.unlock();
         }
+        removeSpent(freeing);
         writing = false;
     }
 
@@ -433,12 +428,20 @@ final class LogFiles implements Closeable {
         DataDirectory.sync(directory);
     }
 
+    /** Reads do not wait for a deletion, which can hang. */
     private void removeSpent(Executor freeing) {
         // Until the newest file has its first frame, the records are only in the one before it.
         while (files.getFirst() != files.getLast()
                 && !files.getFirst().hasAnyOf(bounds)
                 && (files.getLast().end() > 0 || files.size() > 2)) {
-            files.removeFirst().delete(spent, freeing);
+            LogFile first;
+            places.writeLock().lock();
+            try {
+                first = files.removeFirst();
+            } finally {
+                places.writeLock().unlock();
+            }
+            first.delete(spent, freeing);
         }
     }
 
