@@ -73,7 +73,7 @@ public final class DataLayout {
     /** Tells how far the {@code file} store was synced. It exists as long as the log does. */
     public static final String SYNCED = "synced";
 
-    /** Exists while a member measures how long a durable write takes. Nothing reads it, and every store ignores it. */
+    /** A member writes it to measure how long a durable write takes. Nothing reads it, and every store ignores it. */
     public static final String SCRATCH = "scratch" + TEMPORARY_SUFFIX;
 
     /** Not LMDB's default {@code data.mdb}, which identifies a directory that needs a migration. */

@@ -7,7 +7,6 @@ import io.raftify.node.StorageStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -178,6 +177,7 @@ public abstract class DiskStore implements MemberStore {
         }
     }
 
+    /** The file stays, because a sync that creates a file takes at least twice as long as one that overwrites it, as a vote does. */
     @Override
     public void writeScratch() throws IOException {
         Path file = directory.log().resolve(DataLayout.SCRATCH);
@@ -185,8 +185,6 @@ public abstract class DiskStore implements MemberStore {
         try (FileChannel channel = FileChannel.open(file, options, OwnerOnly.file(file))) {
             channel.write(ByteBuffer.allocate(1));
             channel.force(false);
-        } finally {
-            Files.deleteIfExists(file);
         }
     }
 

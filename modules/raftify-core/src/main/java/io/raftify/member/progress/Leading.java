@@ -56,7 +56,9 @@ final class Leading {
     private long excused;
 
     private boolean asksForProof;
-    private boolean lacksProof;
+
+    /** The time for which the patience has been over without proofs. */
+    private long withoutProof;
 
     /** @param term 0 while this member does not lead */
     Leading(long term, Shared shared) {
@@ -97,8 +99,15 @@ final class Leading {
         long left = patienceFor(own.hold()) - blame;
         boolean isDue = left <= 0 && replaceable && !isExcused;
         asksForProof = left <= timing.unit();
-        lacksProof = left <= 0 && successor(own, isFarEnough, PeerPulses::hasProof) == null;
-        return isDue && !lacksProof ? stepAside(own, Math.max(needed, log.applied())) : new Step.None();
+        boolean lacksProof = left <= 0 && successor(own, isFarEnough, PeerPulses::hasProof) == null;
+        withoutProof = lacksProof ? withoutProof + elapsed : 0;
+        if (!isDue) {
+            return new Step.None();
+        }
+        if (lacksProof) {
+            return withoutProof > timing.unit() ? new Step.AwaitProofs() : new Step.None();
+        }
+        return stepAside(own, Math.max(needed, log.applied()));
     }
 
     /** Returns whether the leader is held up by work that a change of leader would only lose, or repeat. */
@@ -186,7 +195,7 @@ final class Leading {
 
     /** Followers that cannot reach their leader stay ready if it steps aside soon. Otherwise no member might be ready afterwards. */
     private boolean stepsAsideSoon(Others others) {
-        return others == Others.COULD && patience.nanos() <= 2 * timing.untilStalled() && !lacksProof;
+        return others == Others.COULD && patience.nanos() <= 2 * timing.untilStalled() && withoutProof == 0;
     }
 
     /** The transport stops reading from a peer that has too many unanswered calls, so a silence then shows nothing. */

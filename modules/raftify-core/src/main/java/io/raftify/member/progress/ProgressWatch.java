@@ -155,6 +155,9 @@ public final class ProgressWatch implements AutoCloseable {
         if (now.step() instanceof Step.Resign resign) {
             stepAside(now.pulse().getTerm(), resign.successor());
         }
+        if (now.step() instanceof Step.AwaitProofs && !(before.step() instanceof Step.AwaitProofs)) {
+            inBackground(logging, this::warnOfMissingProofs);
+        }
         if (now.beginsTrial()) {
             inBackground(trials, this::runTrial);
         }
@@ -171,6 +174,14 @@ public final class ProgressWatch implements AutoCloseable {
         news.steppedAside(term);
         inBackground(logging, () -> log.warn("Member {} steps aside for {} in term {}", self, successor, term));
         holds.steppedAside(System.nanoTime());
+    }
+
+    private void warnOfMissingProofs() {
+        log.warn(
+                "Member {} makes no progress as the leader, but stays, because an election would probably fail. Too few of the other"
+                        + " voters can complete a durable write within {} ms. Check their disks, or raise raftify.election.timeout",
+                self,
+                TimeUnit.NANOSECONDS.toMillis(timing.slowestWrite()));
     }
 
     private void runTrial() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import io.raftify.member.LoggedWarnings;
 import io.raftify.member.TestCluster;
 import io.raftify.member.TestCluster.Member;
 import io.raftify.member.UnreliableStore;
@@ -282,7 +283,11 @@ class StalledMemberTests {
         begin(Fault.BLOCKED_APPLYING, leader);
         CompletableFuture<byte[]> waiting = propose(cluster.follower(), "waits");
 
-        assertStaysLeaderWhileFollowersAnswerQueries(leader, LONG_ENOUGH.multipliedBy(2));
+        try (LoggedWarnings warnings = new LoggedWarnings(ProgressWatch.class)) {
+            assertStaysLeaderWhileFollowersAnswerQueries(leader, LONG_ENOUGH.multipliedBy(2));
+            await().atMost(DEADLINE)
+                    .untilAsserted(() -> assertThat(warnings.lines()).anyMatch(line -> line.contains("within 333 ms")));
+        }
         unblock();
         assertThat(new String(waiting.join(), UTF_8)).isEqualTo("2");
         assertThat(leader.status().leading()).isTrue();

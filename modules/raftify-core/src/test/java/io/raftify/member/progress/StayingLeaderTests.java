@@ -27,9 +27,10 @@ class StayingLeaderTests {
             cluster.members.forEach(member -> member.syncTime = cluster.electionTimeout * 4 / 10);
             leader.begin(Hold.QUERY, ENDLESS);
             cluster.run(12 * cluster.unit(), () -> {
-                assertThat(leader.assessment.step()).isInstanceOf(Step.None.class);
+                assertThat(leader.assessment.step()).isInstanceOfAny(Step.None.class, Step.AwaitProofs.class);
                 assertServe(cluster.others(leader));
             });
+            assertThat(leader.assessment.step()).isInstanceOf(Step.AwaitProofs.class);
 
             cluster.members.forEach(member -> member.syncTime = cluster.electionTimeout * 3 / 10);
             cluster.run(3 * cluster.unit());
