@@ -279,14 +279,15 @@ class WorkOnTheLeaderTests {
     void pollingJobStaysOnTheLeaderWhileOnlyOneFollowerAnswersQueries() throws Exception {
         RaftClusterNode leader = startOver();
         RaftClusterNode busy = cluster.follower();
-        startPolling(leader);
         var unused = threads.submit(busy.bean(Books.class)::scan);
+        awaitFirstScan();
+        startPolling(leader);
         await().atMost(MINUTE).until(() -> scans.get() == 2);
         runners.add(busy.id());
         Future<Integer> waiting = threads.submit(leader.bean(Books.class)::increment);
 
         assertKeepsLeading(leader, waiting);
-        restEnds.complete(null);
+        firstScanEnds.complete(null);
 
         assertThat(waiting.get(1, TimeUnit.MINUTES)).isEqualTo(2);
         assertThat(leader.status().leading()).isFalse();

@@ -135,9 +135,7 @@ final class Leading {
             return true;
         }
         // The successor would run the query, so another peer has to remain.
-        long answering =
-                peers.all().values().stream().filter(PeerPulses::answersQueries).count();
-        return hold == Hold.QUERY_THAT_FOLLOWS && answering < 2;
+        return hold == Hold.QUERY_THAT_FOLLOWS && peers.answeringQueries() < 2;
     }
 
     /** Drains until the voters have compared all answers of this leader, and a successor has applied that entry. */

@@ -77,9 +77,19 @@ final class PeerPulses {
 
     /** As {@link #any}, but without the peers whose own entries have stood still for as long as a pulse counts. */
     boolean anyThatMoves(Predicate<Pulse> test) {
+        return moving().anyMatch(test);
+    }
+
+    /** How many peers can answer their callers' queries, at least now and then. */
+    long answeringQueries() {
+        return moving().filter(pulse -> pulse.getObstacle() == Pulse.Obstacle.NONE)
+                .count();
+    }
+
+    private Stream<Pulse> moving() {
         return pulses.entrySet().stream()
                 .filter(peer -> storedAt.containsKey(peer.getKey()) && appliedAt.containsKey(peer.getKey()))
-                .anyMatch(peer -> test.test(peer.getValue()));
+                .map(Map.Entry::getValue);
     }
 
     /** The peer that leads in the highest term; null if none leads. */
@@ -105,11 +115,6 @@ final class PeerPulses {
     /** Whether the sender could lead at once. */
     static boolean isFree(Pulse pulse) {
         return pulse.getMayLead() && !pulse.getSlowToStore() && !pulse.getSlowToApply();
-    }
-
-    /** Whether nothing holds up the queries of the sender's callers. */
-    static boolean answersQueries(Pulse pulse) {
-        return pulse.getObstacle() == Pulse.Obstacle.NONE && !pulse.getSlowToApply() && !pulse.getInLongQuery();
     }
 
     /** Whether the sender has just shown that it can store a vote in time. A release that cannot show that is trusted. */

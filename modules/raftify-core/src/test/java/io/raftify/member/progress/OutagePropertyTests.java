@@ -34,10 +34,11 @@ class OutagePropertyTests {
         BACKUP
     }
 
-    /** What happens to the followers, at most one unit after the leader's trouble begins. That is before any proof. */
+    /** What happens to the followers. It begins at most one unit after the leader's trouble, and so before any proof. */
     private enum Followers {
         HEALTHY,
-        ONE_IN_A_QUERY,
+        ONE_ALREADY_IN_A_QUERY,
+        ONE_BEGINS_A_QUERY,
         ONE_DISK_HANGS,
         ALL_DISKS_HANG
     }
@@ -79,17 +80,19 @@ class OutagePropertyTests {
         }
 
         /**
-         * Whether the leader cannot tell this trouble from a request's query beside a busy follower. The other property demands that it
-         * steps aside for that query. The listener then blocks the only member that was still free.
+         * Whether the work blocks the last free member of three, and the leader cannot foresee that. A listener looks like a request, and
+         * a follower's query that has only just begun looks like a short one. The other property demands a change of leader for both.
          */
-        boolean looksLikeARequest() {
-            return cause == Cause.LISTENER && followers == Followers.ONE_IN_A_QUERY && size == 3;
+        boolean isUnforeseeable() {
+            boolean unseenQuery = followers == Followers.ONE_BEGINS_A_QUERY
+                    && (cause == Cause.LISTENER || (cause == Cause.POLLING_JOB && callers == 2));
+            return size == 3 && (unseenQuery || (cause == Cause.LISTENER && followers == Followers.ONE_ALREADY_IN_A_QUERY));
         }
 
         /** Whether the voters can give their proofs, and the leader's trouble is no work for which it waits longer. */
         boolean isOrdinary() {
             boolean majorityStores = switch (followers) {
-                case HEALTHY, ONE_IN_A_QUERY -> true;
+                case HEALTHY, ONE_ALREADY_IN_A_QUERY, ONE_BEGINS_A_QUERY -> true;
                 case ONE_DISK_HANGS -> size == 5;
                 case ALL_DISKS_HANG -> false;
             };
@@ -108,7 +111,7 @@ class OutagePropertyTests {
 
     @Test
     void steppingAsideLengthensNoOutageByMoreThanThePatienceAndAnElection() {
-        for (Trouble trouble : troubles(trouble -> !trouble.looksLikeARequest())) {
+        for (Trouble trouble : troubles(trouble -> !trouble.isUnforeseeable())) {
             Result without = run(trouble, Rule.NEVER_STEPS_ASIDE);
             Result with = run(trouble, Rule.CURRENT);
 
@@ -155,12 +158,16 @@ class OutagePropertyTests {
         cluster.run(2_000);
 
         List<Member> followers = cluster.others(cluster.leader());
+        if (trouble.followers() == Followers.ONE_ALREADY_IN_A_QUERY) {
+            followers.get(0).begin(Hold.QUERY, trouble.duration());
+            cluster.run(trouble.electionTimeout() + trouble.syncTime());
+        }
         Runnable job = holdLeaderUp(cluster, trouble);
         cluster.run(trouble.followersAfter(), job);
         long left = trouble.duration() - trouble.followersAfter();
         switch (trouble.followers()) {
-            case HEALTHY -> {}
-            case ONE_IN_A_QUERY -> followers.get(0).begin(Hold.QUERY, left);
+            case HEALTHY, ONE_ALREADY_IN_A_QUERY -> {}
+            case ONE_BEGINS_A_QUERY -> followers.get(0).begin(Hold.QUERY, left);
             case ONE_DISK_HANGS -> followers.get(0).fault = Fault.WRITES_HANG;
             case ALL_DISKS_HANG -> followers.forEach(follower -> follower.fault = Fault.WRITES_HANG);
         }

@@ -156,6 +156,22 @@ class StayingLeaderTests {
     }
 
     @Test
+    void followerThatRunsOneShortQueryAfterAnotherDoesNotKeepTheLeaderOfAPollingJob() {
+        rounds(List.of(3), cluster -> {
+            Member busy = cluster.others(cluster.leader()).get(0);
+            cluster.callers = cluster.random.nextBoolean() ? 2 : 50;
+            cluster.leader().begin(Hold.QUERY_THAT_FOLLOWS, ENDLESS);
+            cluster.run(4 * cluster.unit(), () -> {
+                if (!busy.isWorking()) {
+                    busy.begin(Hold.QUERY, 600);
+                }
+            });
+
+            assertThat(cluster.resignations).isEqualTo(1);
+        });
+    }
+
+    @Test
     void successorIsAVoterInNoQuery() {
         rounds(List.of(3, 4, 5), cluster -> {
             List<Member> followers = cluster.others(cluster.leader());
