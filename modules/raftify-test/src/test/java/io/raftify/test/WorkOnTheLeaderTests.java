@@ -252,13 +252,22 @@ class WorkOnTheLeaderTests {
         assertThat(startCommand().get(1, TimeUnit.MINUTES)).isEqualTo(2);
         await().atMost(MINUTE).until(() -> scans.get() == 2);
         RaftClusterNode second = cluster.node(runners.get(1));
-        Future<Integer> waiting = threads.submit(second.bean(Books.class)::increment);
-
+        Books third = cluster.nodes().stream()
+                .filter(node -> !runners.contains(node.id()))
+                .map(node -> node.bean(Books.class))
+                .findFirst()
+                .orElseThrow();
+        Future<Integer> waiting = threads.submit(third::increment);
+        threads.execute(third::increment);
         assertKeepsLeading(second, waiting);
+
+        // The record that the report is done has to reach the log behind the waiting commands, before a third leader polls.
+        threads.execute(() -> third.setReportDue(false));
+        await().atMost(MINUTE).until(() -> !third.isReportDue());
+        assertThat(second.status().leading()).isTrue();
         firstScanEnds.complete(null);
 
-        assertThat(waiting.get(1, TimeUnit.MINUTES)).isEqualTo(3);
-        assertThat(first.bean(Books.class).isReportDue()).isFalse();
+        assertThat(waiting.get(1, TimeUnit.MINUTES)).isIn(3, 4);
         assertThat(runners).containsExactly(first.id(), second.id());
     }
 

@@ -27,6 +27,7 @@ public record CallParts(
         Calls commands,
         Proposals proposals,
         Intake intake,
+        ProposalQueue queue,
         Demand readDemand) {
 
     public static CallParts create(
@@ -39,15 +40,15 @@ public record CallParts(
         Reads reads = new Reads(context, consensus, apply, asking, lostMajority, pending);
         FormatUpgrade format =
                 new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
-        Intake own = new Intake(
-                new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format)), consensus);
+        ProposalQueue queue = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
+        Intake own = new Intake(queue, consensus);
         Calls commands = new Calls(
                 context, apply.applier()::seenIndex, peers.time()::proposalMillis, own, lostMajority, pending);
         ElectionProbe election =
                 new ElectionProbe(peers.watch(), context.settings().electionTimeout());
         Proposals proposals = new Proposals(commands, reads.rounds(), election, consensus, asking, pending);
         return new CallParts(
-                asking, timer, lostMajority, pending, reads, format, commands, proposals, own, new Demand());
+                asking, timer, lostMajority, pending, reads, format, commands, proposals, own, queue, new Demand());
     }
 
     /** See {@link FormatUpgrade#upgrade}. */

@@ -11,12 +11,13 @@ import java.util.function.Consumer;
  * thread of its own, wake the engine, the disks and the followers for a few entries at a time, and spend half of all processor time on
  * that. Nagle's algorithm (RFC 896) is the same idea for small packets; neither needs a clock. Thread-safe.
  */
-final class ProposalQueue implements Calls.Leader {
+public final class ProposalQueue implements Calls.Leader {
 
     private final Calls.Leader log;
     private List<Proposal> waiting = new ArrayList<>();
     private int underWay;
     private boolean passing;
+    private volatile boolean grouping = true;
 
     private record Proposal(ProposedEntry entry, Consumer<Outcome> ended) {}
 
@@ -34,6 +35,14 @@ final class ProposalQueue implements Calls.Leader {
             waiting.add(new Proposal(entry, ended));
         }
         passOn();
+    }
+
+    /**
+     * While a long query holds the leader up, no group ends. Each new entry is then passed on at once, together with those that wait, so
+     * that a successor has them from the start. One of them may be a former leader's record that the work is done. Does not block.
+     */
+    public void heldUpByQuery(boolean held) {
+        grouping = !held;
     }
 
     /** In a loop on one thread at a time, since a proposal that is refused ends within the call that passes it on. */
@@ -56,7 +65,7 @@ final class ProposalQueue implements Calls.Leader {
     }
 
     private synchronized List<Proposal> group() {
-        if (passing || waiting.isEmpty() || waiting.size() < underWay) {
+        if (passing || waiting.isEmpty() || (grouping && waiting.size() < underWay)) {
             return List.of();
         }
         passing = true;

@@ -150,6 +150,7 @@ public final class ProgressWatch implements AutoCloseable {
         Assessment before = latest;
         latest = now;
         calls.intake().drain(now.step() instanceof Step.Drain || now.step() instanceof Step.Resign);
+        calls.queue().heldUpByQuery(holds.isLong(System.nanoTime()));
         // Before the successor is asked, so that it knows of the doubled patience.
         sendPulse(now.pulse());
         if (now.step() instanceof Step.Resign resign) {

@@ -59,6 +59,11 @@ final class QueryHolds {
         return current.repeatsWithin(Duration.ofNanos(timing.longestWait())) ? Hold.QUERY_THAT_FOLLOWS : Hold.QUERY;
     }
 
+    /** Whether commands have waited for one query for at least a unit. */
+    boolean isLong(long now) {
+        return current != null && now - since >= timing.unit();
+    }
+
     boolean isInDeposingQuery() {
         return deposing != null && deposing.continues();
     }
