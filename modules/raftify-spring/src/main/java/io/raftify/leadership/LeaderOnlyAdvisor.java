@@ -50,7 +50,8 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
             Job job =
                     Job.of(AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis())), call.getMethod());
             Duration period = calls.sincePrevious(job);
-            if (enabled && leadership.get().provenTerm().isPresent()) {
+            if (enabled
+                    && LeaderWork.checkOutside(() -> leadership.get().token().isPresent())) {
                 try (LeaderWork unused = LeaderWork.beginJob(job, period)) {
                     return call.proceed();
                 }

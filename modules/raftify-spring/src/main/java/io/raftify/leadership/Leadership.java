@@ -30,11 +30,6 @@ public final class Leadership {
      */
     public OptionalLong token() {
         LeaderWork.tokenRequested();
-        return provenTerm();
-    }
-
-    /** The result of {@link #token()}, for a check that is not the application's own. */
-    OptionalLong provenTerm() {
         if (node == null) {
             return OptionalLong.empty();
         }

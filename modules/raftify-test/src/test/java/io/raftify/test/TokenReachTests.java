@@ -2,17 +2,22 @@ package io.raftify.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.leadership.LeaderOnly;
+import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.Referee;
 import io.raftify.node.StallReferee.BlockingQuery;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StorageType;
 import java.time.Duration;
+import java.util.AbstractList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -56,6 +62,7 @@ class TokenReachTests {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static final List<Long> sent = new CopyOnWriteArrayList<>();
+    private static volatile boolean started;
     private static volatile CompletableFuture<Void> entered = new CompletableFuture<>();
     private static volatile CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -100,6 +107,11 @@ class TokenReachTests {
         public void mail() {
             sent.add(0L);
         }
+
+        @LeaderOnly
+        public void mailReport(Books books) {
+            books.scan();
+        }
     }
 
     interface TokenSource {
@@ -123,6 +135,21 @@ class TokenReachTests {
         private final ObjectProvider<Sender> provider;
         private final TokenSource source;
         private final Mailer mailer;
+
+        private final List<Sender> lazySenders = Collections.unmodifiableList(new AbstractList<>() {
+            @Override
+            public Sender get(int index) {
+                throw new IndexOutOfBoundsException(index);
+            }
+
+            @Override
+            public int size() {
+                if (!started) {
+                    throw new UnsupportedOperationException("The start has loaded a lazy list");
+                }
+                return 0;
+            }
+        });
 
         Jobs(
                 Books books,
@@ -183,6 +210,17 @@ class TokenReachTests {
         }
 
         @LeaderOnly
+        public void withinAnotherJob() {
+            mailer.mailReport(books);
+        }
+
+        @LeaderOnly
+        public void besideALazyList() {
+            books.scan();
+            lazySenders.forEach(Sender::send);
+        }
+
+        @LeaderOnly
         public void never() {
             books.scan();
         }
@@ -204,6 +242,7 @@ class TokenReachTests {
 
     TokenReachTests(RaftCluster cluster) {
         this.member = cluster.leader();
+        started = true;
     }
 
     @AfterEach
@@ -220,6 +259,7 @@ class TokenReachTests {
                 Named.of("through a provider", Jobs::throughAProvider),
                 Named.of("through a lambda bean", Jobs::throughALambdaBean),
                 Named.of("through another job", Jobs::throughTheProxyOfAnotherJob),
+                Named.of("beside a lazy list", Jobs::besideALazyList),
                 Named.of("after another job", Jobs::afterAnotherJob));
     }
 
@@ -227,6 +267,7 @@ class TokenReachTests {
         return Stream.of(
                 Named.of("a job without a token", Jobs::never),
                 Named.of("a job that has its token", Jobs::beforeTheQuery),
+                Named.of("a job whose nested job has begun", Jobs::withinAnotherJob),
                 Named.of("a method that is no job", Jobs::outsideAJob));
     }
 
@@ -254,6 +295,22 @@ class TokenReachTests {
             assertThat(query.repeatsWithin(hour)).isTrue();
             assertThat(query.repeatsWithin(Duration.ZERO)).isFalse();
         });
+    }
+
+    @Test
+    void mockOfTheLeadershipDecidesWhetherAJobRuns() {
+        Leadership leadership = mock(Leadership.class);
+        ProxyFactory factory = new ProxyFactory(new Mailer());
+        factory.addAdvisor(new LeaderOnlyAdvisor(() -> leadership));
+        Mailer mailer = (Mailer) factory.getProxy();
+        when(leadership.token()).thenReturn(OptionalLong.empty()).thenReturn(OptionalLong.of(7));
+        sent.clear();
+
+        mailer.mail();
+        assertThat(sent).isEmpty();
+
+        mailer.mail();
+        assertThat(sent).hasSize(1);
     }
 
     private void whileACommandWaitsFor(Consumer<Jobs> call, Consumer<BlockingQuery> assertions) throws Exception {

@@ -261,7 +261,8 @@ class WorkOnTheLeaderTests {
         threads.execute(third::increment);
         assertKeepsLeading(second, waiting);
 
-        // The record that the report is done has to reach the log behind the waiting commands, before a third leader polls.
+        // The record that the report is done has to reach the log behind the waiting commands, before a third leader
+        // polls.
         threads.execute(() -> third.setReportDue(false));
         await().atMost(MINUTE).until(() -> !third.isReportDue());
         assertThat(second.status().leading()).isTrue();

@@ -2,7 +2,8 @@ package io.raftify.leadership.work;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
@@ -23,6 +24,14 @@ public final class LeaderWork implements AutoCloseable {
         }
     }
 
+    /** How the code of a job can come to need its member's leadership after it has begun. */
+    public enum TokenUse {
+        /** It can call {@code Leadership.token()}. */
+        OWN,
+        /** It can only call a {@code @LeaderOnly} method of another bean, whose proxy asks for the token. */
+        BY_NESTED_JOB
+    }
+
     private static final ThreadLocal<@Nullable LeaderWork> CURRENT = new ThreadLocal<>();
 
     /** The work that has called this one. */
@@ -32,6 +41,7 @@ public final class LeaderWork implements AutoCloseable {
     private final @Nullable String effect;
     private final @Nullable Duration period;
     private volatile boolean askedForToken;
+    private volatile boolean calledJob;
 
     private LeaderWork(@Nullable Job job, @Nullable String effect, @Nullable Duration period) {
         this.job = job;
@@ -41,6 +51,9 @@ public final class LeaderWork implements AutoCloseable {
 
     /** @param period the time since the previous call of the job on this member; null if there was none */
     public static LeaderWork beginJob(Job job, @Nullable Duration period) {
+        for (LeaderWork work = CURRENT.get(); work != null; work = work.caller) {
+            work.calledJob = true;
+        }
         return begin(new LeaderWork(job, null, period));
     }
 
@@ -66,14 +79,26 @@ public final class LeaderWork implements AutoCloseable {
         }
     }
 
+    /** Runs a check that may ask for the token, without counting that as a request of the current work. */
+    public static boolean checkOutside(BooleanSupplier check) {
+        LeaderWork work = CURRENT.get();
+        CURRENT.remove();
+        try {
+            return check.getAsBoolean();
+        } finally {
+            restore(work);
+        }
+    }
+
     /** The work that a scheduler or another caller has started, which is this one unless it is nested. */
     public LeaderWork outermost() {
         return caller == null ? this : caller.outermost();
     }
 
     /** Whether this work or one of its callers is among those jobs, and has not asked for its token yet. */
-    public boolean awaitsToken(Set<Job> jobsWithToken) {
-        boolean awaits = job != null && jobsWithToken.contains(job) && !askedForToken;
+    public boolean awaitsToken(Map<Job, TokenUse> jobsWithToken) {
+        TokenUse use = job == null ? null : jobsWithToken.get(job);
+        boolean awaits = (use == TokenUse.OWN && !askedForToken) || (use == TokenUse.BY_NESTED_JOB && !calledJob);
         return awaits || (caller != null && caller.awaitsToken(jobsWithToken));
     }
 
@@ -97,10 +122,14 @@ public final class LeaderWork implements AutoCloseable {
     /** To be called by the thread that has begun the work. */
     @Override
     public void close() {
-        if (caller == null) {
+        restore(caller);
+    }
+
+    private static void restore(@Nullable LeaderWork work) {
+        if (work == null) {
             CURRENT.remove();
         } else {
-            CURRENT.set(caller);
+            CURRENT.set(work);
         }
     }
 }

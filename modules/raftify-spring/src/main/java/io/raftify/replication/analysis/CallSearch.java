@@ -9,12 +9,22 @@ import io.raftify.replication.bytecode.Walk;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds out whether a method of a bean can lead to certain other methods. It skips code that it cannot read. Not thread-safe. */
 @NullMarked
 public final class CallSearch {
+
+    /**
+     * The containers in which beans are injected. Any other one may load its elements when it is read, also behind a wrapper of the JDK.
+     * The beans in those are found by their type.
+     */
+    private static final Pattern SAFE_CONTAINERS = Pattern.compile(
+            "\\[.*|java\\.util\\.(Optional|ArrayList|(Linked)?Hash(Map|Set)|ImmutableCollections\\$(List|Set|Map)\\w+)");
 
     private final Collaborators collaborators;
 
@@ -28,15 +38,15 @@ public final class CallSearch {
         ApplicationCode code = new ApplicationCode(Stream.concat(application.replicatedTypes().stream(), beans.stream())
                 .toList());
         StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
-        this.collaborators = new Collaborators(files.open(), application, code, state, unread -> {});
+        this.collaborators = new Collaborators(files.open(), application, code, state, unread -> {}, SAFE_CONTAINERS);
     }
 
-    /** Whether the code that runs when the method is called on that bean can call one of the wanted methods. */
-    public boolean leadsTo(Class<?> bean, Method method, Collection<Method> wanted) {
+    /** Returns a test for the methods that can run when this method is called on that bean. */
+    public Predicate<Method> from(Class<?> bean, Method method) {
         List<Signature> entry = List.of(CallGraph.signatureOf(bean, method));
         CallGraph graph = collaborators.follow(entry).graph();
-        return Walk.<Node>from(entry, node -> graph.successors(node).stream()).stream()
-                .anyMatch(node -> wanted.stream().anyMatch(each -> standsFor(node, each)));
+        Set<Node> reached = Walk.from(entry, node -> graph.successors(node).stream());
+        return wanted -> reached.stream().anyMatch(node -> standsFor(node, wanted));
     }
 
     /** The graph has the bodies of the application's methods, and only the calls of a library's. */

@@ -13,19 +13,42 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.core.ResolvableType;
 
-/** Resolves the calls of commands and queries to the beans that were injected, or that they look up. */
+/**
+ * Resolves the calls of commands and queries to the beans that were injected, or that they look up.
+ *
+ * @param containers matches the class names of the containers whose elements are followed
+ */
 @NullMarked
 record Collaborators(
-        ClassFiles files, Application application, ApplicationCode code, StateFields state, Consumer<String> unread)
+        ClassFiles files,
+        Application application,
+        ApplicationCode code,
+        StateFields state,
+        Consumer<String> unread,
+        Pattern containers)
         implements HeldObjects.Guide {
 
     private static final int MAX_ELEMENTS = 1_000;
+
+    /** A collection of any other library might load its content. */
+    private static final Pattern PLAIN_CONTAINERS =
+            Pattern.compile("(\\[|java\\.util\\.|com\\.google\\.common\\.collect\\.).*");
+
+    Collaborators(
+            ClassFiles files,
+            Application application,
+            ApplicationCode code,
+            StateFields state,
+            Consumer<String> unread) {
+        this(files, application, code, state, unread, PLAIN_CONTAINERS);
+    }
 
     /** Reads all code and objects that the entries lead to. */
     HeldObjects follow(Collection<Signature> entries) {
@@ -122,11 +145,9 @@ record Collaborators(
                                 && !Map.class.isAssignableFrom(raw));
     }
 
-    /** A collection of any other library might load its content. */
     @Override
     public Collection<?> contentOf(Object container) {
-        boolean plain =
-                container.getClass().getName().matches("(\\[|java\\.util\\.|com\\.google\\.common\\.collect\\.).*");
+        boolean plain = containers.matcher(container.getClass().getName()).matches();
         try {
             return plain ? BuildCode.elementsOf(container).limit(MAX_ELEMENTS).toList() : List.of();
         } catch (ConcurrentModificationException | IllegalStateException inUse) {

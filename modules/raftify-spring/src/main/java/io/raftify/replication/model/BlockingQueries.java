@@ -5,6 +5,7 @@ import io.raftify.node.StallReferee.BlockingQuery;
 import io.raftify.replication.model.StateGate.Reading;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class BlockingQueries {
     }
 
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
-    private volatile Set<LeaderWork.Job> jobsWithToken = Set.of();
+    private volatile Map<LeaderWork.Job, LeaderWork.TokenUse> jobsWithToken = Map.of();
 
     /** Identifies the wait of the next command. Only one thread at a time applies commands. */
     private volatile long currentWait = NO_WAIT;
@@ -42,8 +43,8 @@ public final class BlockingQueries {
     BlockingQueries() {}
 
     /** The code of these jobs can reach {@code Leadership.token()}. */
-    public void jobsWithToken(Set<LeaderWork.Job> jobs) {
-        jobsWithToken = Set.copyOf(jobs);
+    public void jobsWithToken(Map<LeaderWork.Job, LeaderWork.TokenUse> jobs) {
+        jobsWithToken = Map.copyOf(jobs);
     }
 
     void commandWaits() {

@@ -2,6 +2,7 @@ package io.raftify.replication.scan;
 
 import io.raftify.annotation.Deterministic.Kind;
 import io.raftify.leadership.work.LeaderWork.Job;
+import io.raftify.leadership.work.LeaderWork.TokenUse;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateMachine;
 import io.raftify.replication.DeterminismCheck;
@@ -70,7 +71,7 @@ public final class BeanDiscovery {
     private final Map<String, Distrust> distrusted = new TreeMap<>();
     private Map<String, String> settingValues = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
-    private Set<Job> jobsWithToken = Set.of();
+    private Map<Job, TokenUse> jobsWithToken = Map.of();
 
     /** @param stateMachineType applies the commands of the beans; a state machine of another type would replace it */
     public BeanDiscovery(
@@ -242,7 +243,7 @@ public final class BeanDiscovery {
     }
 
     /** The {@code @LeaderOnly} methods that can ask for their fencing token. Known after {@link #discover}. */
-    public Set<Job> jobsWithToken() {
+    public Map<Job, TokenUse> jobsWithToken() {
         return jobsWithToken;
     }
 

@@ -3,6 +3,7 @@ package io.raftify.replication.scan;
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.leadership.work.LeaderWork.Job;
+import io.raftify.leadership.work.LeaderWork.TokenUse;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.CallSearch;
@@ -10,9 +11,11 @@ import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,21 +34,33 @@ final class JobsWithToken {
     private JobsWithToken() {}
 
     /** @param beans the classes of all beans */
-    static Set<Job> find(
+    static Map<Job, TokenUse> find(
             BeanFactory beanFactory, Collection<Class<?>> beans, Application application, ClassFiles files) {
         if (NativeDetector.inNativeImage()) {
-            return Set.of();
+            return Map.of();
         }
         List<Job> jobs = beanFactory.getBeanProvider(LeaderOnlyAdvisor.class).stream()
                 .flatMap(advisor -> beans.stream().flatMap(bean -> jobsOf(bean, advisor.getPointcut())))
                 .distinct()
                 .toList();
         if (jobs.isEmpty()) {
-            return Set.of();
+            return Map.of();
         }
         List<Class<?>> owners = jobs.stream().<Class<?>>map(Job::bean).toList();
         CallSearch search = new CallSearch(files, application, owners, StreamedState.class);
-        return jobs.stream().filter(job -> reachesToken(job, jobs, search)).collect(Collectors.toSet());
+        Map<Job, TokenUse> uses = new HashMap<>();
+        for (Job job : jobs) {
+            try {
+                useOf(job, jobs, search).ifPresent(use -> uses.put(job, use));
+            } catch (RuntimeException | LinkageError unreadable) {
+                log.warn(
+                        "The code of the @LeaderOnly method {} cannot be followed: {}. A long query in it can make the leader step aside"
+                                + " before the job has its token. If it has such a query, set raftify.election.step-aside-after.",
+                        job.method(),
+                        unreadable.toString());
+            }
+        }
+        return uses;
     }
 
     private static Stream<Job> jobsOf(Class<?> bean, Pointcut leaderOnly) {
@@ -63,17 +78,15 @@ final class JobsWithToken {
                 .map(method -> Job.of(bean, method));
     }
 
-    /** The proxy of another bean asks for the token too, before it runs a {@code @LeaderOnly} method of that bean. */
-    private static boolean reachesToken(Job job, List<Job> all, CallSearch search) {
-        Stream<Method> ofOtherBeans = all.stream()
-                .map(Job::method)
-                .filter(method -> !method.getDeclaringClass().isAssignableFrom(job.bean()));
-        List<Method> wanted = Stream.concat(Stream.of(TOKEN), ofOtherBeans).toList();
-        try {
-            return search.leadsTo(job.bean(), job.method(), wanted);
-        } catch (RuntimeException | LinkageError unreadable) {
-            log.debug("The code of {} cannot be read, so it counts as needing no token", job.method(), unreadable);
-            return false;
+    private static Optional<TokenUse> useOf(Job job, List<Job> all, CallSearch search) {
+        Predicate<Method> reaches = search.from(job.bean(), job.method());
+        if (reaches.test(TOKEN)) {
+            return Optional.of(TokenUse.OWN);
         }
+        boolean callsJob = all.stream()
+                .map(Job::method)
+                .filter(method -> !method.getDeclaringClass().isAssignableFrom(job.bean()))
+                .anyMatch(reaches);
+        return callsJob ? Optional.of(TokenUse.BY_NESTED_JOB) : Optional.empty();
     }
 }
