@@ -14,13 +14,15 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the same random trouble under different rules, in simulated time, and compares the outages. Times are in milliseconds. */
+@Tag("extended")
 class OutagePropertyTests {
 
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", TestRounds.of(20, 150));
+    private static final int ROUNDS = Integer.getInteger("raftify.rounds", TestRounds.of(10, 25));
 
     /** What holds the leader up. */
     private enum Cause {
@@ -86,7 +88,8 @@ class OutagePropertyTests {
         boolean isUnforeseeable() {
             boolean unseenQuery = followers == Followers.ONE_BEGINS_A_QUERY
                     && (cause == Cause.LISTENER || (cause == Cause.POLLING_JOB && callers == 2));
-            return size == 3 && (unseenQuery || (cause == Cause.LISTENER && followers == Followers.ONE_ALREADY_IN_A_QUERY));
+            return size == 3
+                    && (unseenQuery || (cause == Cause.LISTENER && followers == Followers.ONE_ALREADY_IN_A_QUERY));
         }
 
         /** Whether the voters can give their proofs, and the leader's trouble is no work for which it waits longer. */

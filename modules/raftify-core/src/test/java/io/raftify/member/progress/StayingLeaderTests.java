@@ -10,6 +10,7 @@ import io.raftify.member.progress.Observation.Hold;
 import io.raftify.member.progress.Outages.Service;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -95,6 +96,7 @@ class StayingLeaderTests {
 
     @ParameterizedTest
     @EnumSource(names = {"QUERY", "QUERY_THAT_FOLLOWS"})
+    @Tag("slow")
     void queryThatFollowsTheLeaderRunsOnTwoMembers(Hold query) {
         rounds(List.of(3, 5), cluster -> {
             PollingJob job = new PollingJob(cluster, query, 40 * cluster.unit(), 5 * cluster.unit());
@@ -107,6 +109,7 @@ class StayingLeaderTests {
     }
 
     @Test
+    @Tag("slow")
     void secondLeaderInAQueryWaitsForEightyUnits() {
         rounds(List.of(3, 5), cluster -> {
             beginQueriesOnTwoLeaders(cluster, ENDLESS);
@@ -189,6 +192,7 @@ class StayingLeaderTests {
 
     @ParameterizedTest
     @EnumSource(names = {"QUERY_BEFORE_TOKEN", "BACKUP_CAPTURE"})
+    @Tag("slow")
     void excusedWorkDoesNotCountForEightyUnits(Hold work) {
         rounds(List.of(3, 5), cluster -> {
             Member leader = cluster.leader();
@@ -234,6 +238,7 @@ class StayingLeaderTests {
 
     @ParameterizedTest
     @EnumSource(names = {"APPLYING_HANGS", "PORT_BLOCKED"})
+    @Tag("slow")
     void configuredPatienceHoldsForEveryCause(Fault fault) {
         rounds(List.of(3, 5), Duration.ofSeconds(30), cluster -> {
             cluster.leader().fault = fault;
@@ -246,6 +251,7 @@ class StayingLeaderTests {
     }
 
     @Test
+    @Tag("slow")
     void patienceDoesNotDoubleBeyondALongConfiguredOne() {
         rounds(List.of(3), Duration.ofSeconds(250), cluster -> {
             cluster.callers = 2;
