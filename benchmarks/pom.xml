@@ -181,4 +181,71 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!--
+        The Kotlin order of "run-shop layer". Only that command pays for the compiler. The classes and Kotlin's
+        libraries go to target/kotlin, so that they stay off the class path of the other benchmarks.
+      -->
+      <id>kotlin-order</id>
+      <properties>
+        <!-- The version that Spring Boot manages; an imported BOM does not manage plugins. -->
+        <kotlin.version>2.3.21</kotlin.version>
+        <!-- The daemon would outlive the build. -->
+        <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.jetbrains.kotlin</groupId>
+          <artifactId>kotlin-reflect</artifactId>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>${kotlin.version}</version>
+            <executions>
+              <execution>
+                <id>compile</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <sourceDirs>
+                    <sourceDir>src/main/kotlin</sourceDir>
+                    <sourceDir>src/main/java/io/raftify/benchmarks/shop/app/Order.java</sourceDir>
+                  </sourceDirs>
+                  <output>${project.build.directory}/kotlin/classes</output>
+                  <jvmTarget>17</jvmTarget>
+                  <javaParameters>true</javaParameters>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>kotlin-libraries</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeGroupIds>org.jetbrains.kotlin</includeGroupIds>
+                  <outputDirectory>${project.build.directory}/kotlin/lib</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

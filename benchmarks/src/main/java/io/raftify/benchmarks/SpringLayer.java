@@ -27,6 +27,7 @@ final class SpringLayer {
         TimeValue time = quick ? TimeValue.milliseconds(200) : TimeValue.seconds(1);
         Collection<RunResult> results = new Runner(new OptionsBuilder()
                         .include("io\\.raftify\\.replication\\.SpringLayerBenchmark")
+                        .exclude("\\.shop[A-Z]")
                         .forks(quick ? 1 : 2)
                         .warmupIterations(quick ? 2 : 5)
                         .warmupTime(time)

@@ -20,13 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class ImmediateNode implements RaftNode {
 
     private final StateMachine stateMachine;
+    private final int formatLevel;
     private long index;
     private byte @Nullable [] answer;
     private byte[] lastAnswer = new byte[0];
     private List<byte[]> recorded = new ArrayList<>();
 
     ImmediateNode(StateMachine stateMachine) {
+        this(stateMachine, 1);
+    }
+
+    ImmediateNode(StateMachine stateMachine, int formatLevel) {
         this.stateMachine = stateMachine;
+        this.formatLevel = formatLevel;
     }
 
     /** What these calls propose is returned instead of being applied; they are answered with what an equal one came to. */
@@ -77,6 +83,11 @@ final class ImmediateNode implements RaftNode {
     @Override
     public long applyingIndex() {
         return index;
+    }
+
+    @Override
+    public int formatLevel() {
+        return formatLevel;
     }
 
     @Override

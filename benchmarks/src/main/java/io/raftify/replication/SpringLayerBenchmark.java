@@ -18,6 +18,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.infra.Blackhole;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -156,6 +157,29 @@ public class SpringLayerBenchmark {
     @Benchmark
     public @Nullable Object resultDecoded() {
         return codec.decodeResult(reserve, result);
+    }
+
+    /** A command of the shop, as every member applies it. */
+    @Benchmark
+    @OperationsPerInvocation(ShopStates.BATCH)
+    @OutputTimeUnit(TimeUnit.MICROSECONDS)
+    public void shopEntryApplied(ShopStates.Entries entries) {
+        entries.applyAll();
+    }
+
+    /** The same, and what the member of its caller adds. */
+    @Benchmark
+    @OperationsPerInvocation(ShopStates.BATCH)
+    @OutputTimeUnit(TimeUnit.MICROSECONDS)
+    public void shopCommandCalledAndApplied(ShopStates.Calls calls) {
+        calls.callAll();
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(ShopStates.BATCH)
+    @OutputTimeUnit(TimeUnit.MICROSECONDS)
+    public void shopPage(ShopStates.Pages pages, Blackhole results) {
+        pages.readAll(results);
     }
 
     @Configuration(proxyBeanMethods = false)

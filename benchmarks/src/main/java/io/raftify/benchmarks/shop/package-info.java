@@ -1,0 +1,5 @@
+/** Measures the commands and queries of a small shop. */
+@NullMarked
+package io.raftify.benchmarks.shop;
+
+import org.jspecify.annotations.NullMarked;
