@@ -1,9 +1,12 @@
 package io.raftify.benchmarks.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The parent's side of a {@link Host}. */
 public final class HostProcess extends ChildJvm<Host> {
@@ -19,6 +22,14 @@ public final class HostProcess extends ChildJvm<Host> {
     public HostProcess(String classPath, List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
         super("A member", Host.class, classPath, withDefaults(jvmOptions), arguments, log);
         this.log = log;
+    }
+
+    /** The class path of this build or of a baseline. Like the starter, it lacks the coordination module. */
+    public static String starterClassPath(@Nullable Baseline baseline) {
+        String all = baseline == null ? CLASS_PATH : baseline.replaceRaftifyIn(CLASS_PATH);
+        return Stream.of(all.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.matches(".*/raftify-coordination[^/]*(\\.jar|/target/classes)"))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Starts another system's member with the options of a host. */

@@ -7,12 +7,9 @@ import io.raftify.benchmarks.harness.Callers;
 import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Timing;
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Counters} on three members. Callers run in the leader's process. */
@@ -28,19 +25,11 @@ final class BeanPeer implements Peer {
         cluster = new BeanCluster(
                 name,
                 Counters.class,
-                classPath(baseline),
+                HostProcess.starterClassPath(baseline),
                 settings,
                 "--raftify.election.timeout=10s",
                 "--raftify.election.heartbeat-interval=100ms");
         keys = settings.etcdEntries();
-    }
-
-    /** Like the starter, it lacks the coordination module. */
-    private static String classPath(@Nullable Baseline baseline) {
-        String all = baseline == null ? HostProcess.CLASS_PATH : baseline.replaceRaftifyIn(HostProcess.CLASS_PATH);
-        return Stream.of(all.split(File.pathSeparator, -1))
-                .filter(entry -> !entry.matches(".*/raftify-coordination[^/]*(\\.jar|/target/classes)"))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftify.benchmarks.peers;
 
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.harness.Baseline;
+import io.raftify.benchmarks.harness.PostgresServers;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Side;
@@ -105,7 +106,7 @@ public final class PeerBenchmark {
             case "bean" -> Optional.of(new BeanPeer("Bean", null, settings));
             case "baseline" -> Baseline.fromEnvironment().map(baseline -> new BeanPeer("Baseline", baseline, settings));
             case "etcd" -> EtcdCluster.isInstalled() ? Optional.of(new EtcdCluster(settings)) : Optional.empty();
-            case "postgresql" -> PostgresCluster.programs().map(programs -> new PostgresCluster(programs, settings));
+            case "postgresql" -> PostgresServers.programs().map(programs -> new PostgresCluster(programs, settings));
             case "aeron" -> Optional.of(new AeronPeer(settings));
             default -> throw new IllegalArgumentException("--only accepts only " + NAMES + ".");
         };

@@ -1,68 +1,33 @@
 package io.raftify.benchmarks.peers;
 
 import io.raftify.benchmarks.contender.Measurement;
-import io.raftify.benchmarks.harness.Await;
 import io.raftify.benchmarks.harness.Callers;
-import io.raftify.benchmarks.harness.Ports;
+import io.raftify.benchmarks.harness.PostgresServers;
 import io.raftify.benchmarks.harness.Settings;
-import io.raftify.benchmarks.harness.Target;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.springframework.util.FileSystemUtils;
 
 /**
- * A primary and two standbys on loopback. A commit waits for the fsync of the primary and of either standby. Callers run in this process,
- * each with a connection of its own; JDBC has no futures, so 256 calls in flight take 256 threads.
+ * Counters on {@link PostgresServers}. Callers run in this process, each with a connection of its own; JDBC has no futures, so 256 calls
+ * in flight take 256 threads.
  */
 final class PostgresCluster implements Peer {
 
-    private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
-
     private record Session(Connection connection, PreparedStatement add, PreparedStatement read) {}
 
-    private final Path programs;
-    private final Path directory;
+    private final PostgresServers servers;
     private final Settings settings;
-    private final String password = UUID.randomUUID().toString();
-    private final List<Process> servers = new ArrayList<>();
     private final Deque<Session> sessions = new ConcurrentLinkedDeque<>();
 
     PostgresCluster(Path programs, Settings settings) {
-        this.programs = programs;
+        this.servers = new PostgresServers(programs, settings);
         this.settings = settings;
-        directory = settings.work().resolve("postgresql");
-    }
-
-    /** The directory of the server's programs: on the PATH, or where Debian installs them. */
-    static Optional<Path> programs() {
-        File[] versions = new File("/usr/lib/postgresql").listFiles();
-        return Stream.concat(
-                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                                .map(Path::of),
-                        Stream.of(versions == null ? new File[0] : versions)
-                                .sorted(Comparator.reverseOrder())
-                                .map(version -> version.toPath().resolve("bin")))
-                .filter(bin -> Stream.of("initdb", "postgres", "pg_isready", "pg_basebackup")
-                        .allMatch(program -> Files.isExecutable(bin.resolve(program))))
-                .findFirst();
     }
 
     @Override
@@ -72,48 +37,14 @@ final class PostgresCluster implements Peer {
 
     @Override
     public void start() throws Exception {
-        Files.writeString(Files.createDirectories(directory).resolve("password"), password);
-        if (ROOT) {
-            Files.setOwner(
-                    directory,
-                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
-        }
-        complete("initdb", "-D", "n0", "-U", "postgres", "--auth=password", "--pwfile=password", "--no-locale");
-        String port = serve("n0");
-        Await.until("PostgreSQL to start", () -> {
-            requireRunning();
-            return launch("pg_isready", "-h", "127.0.0.1", "-p", port).waitFor() == 0;
-        });
-        for (String standby : List.of("n1", "n2")) {
-            complete(
-                    "pg_basebackup",
-                    "-D",
-                    standby,
-                    "-h",
-                    "127.0.0.1",
-                    "-p",
-                    port,
-                    "-U",
-                    "postgres",
-                    "-R",
-                    "-c",
-                    "fast");
-            serve(standby);
-        }
+        servers.start();
         while (sessions.size() < Job.WRITE_256.inFlight) {
-            Connection connection = DriverManager.getConnection(
-                    "jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=1&socketTimeout=60",
-                    "postgres",
-                    password);
+            Connection connection = servers.connect();
             sessions.add(new Session(
                     connection,
                     connection.prepareStatement("update counters set value = value + 1 where id = ? returning value"),
                     connection.prepareStatement("select value from counters where id = ?")));
         }
-        Await.until("two synchronous standbys", () -> {
-            requireRunning();
-            return number("select count(*) from pg_stat_replication where sync_state = 'quorum'") == 2;
-        });
         try (Statement statement = sessions.getFirst().connection().createStatement()) {
             // Free space in each page lets updates skip the index.
             statement.execute(
@@ -124,66 +55,15 @@ final class PostgresCluster implements Peer {
         }
     }
 
-    /** Returns the server's port. */
-    private String serve(String data) throws IOException {
-        String port = Ports.nextAddress().replaceFirst(".*:", "");
-        servers.add(launch(
-                "postgres",
-                "-D",
-                data,
-                "-h",
-                "127.0.0.1",
-                "-p",
-                port,
-                "--unix_socket_directories=",
-                "--synchronous_standby_names=ANY 1 (*)",
-                "--max_connections=300",
-                "--shared_buffers=256MB",
-                "--checkpoint_timeout=1h",
-                "--max_wal_size=4GB"));
-        return port;
-    }
-
-    /** PostgreSQL refuses to run as root, so root runs it as {@code nobody}. */
-    private Process launch(String program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
-        command.add(programs.resolve(program).toAbsolutePath().toString());
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
-        builder.environment().put("PGPASSWORD", password);
-        return builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log()))
-                .start();
-    }
-
-    private void complete(String program, String... arguments) throws Exception {
-        Process process = launch(program, arguments);
-        if (!process.waitFor(5, TimeUnit.MINUTES) || process.exitValue() != 0) {
-            throw new IOException(program + " failed. See " + log());
-        }
-    }
-
-    private void requireRunning() throws IOException {
-        if (!servers.stream().allMatch(Process::isAlive)) {
-            throw new IOException("PostgreSQL exited. See " + log());
-        }
-    }
-
-    private File log() {
-        return new File(directory + ".log");
-    }
-
     @Override
     public Measurement run(Job job, Duration time) throws Exception {
-        requireRunning();
+        servers.requireRunning();
         return Callers.onRandomKeys(job.inFlight, settings.etcdEntries(), time, id -> {
             Session session = sessions.pop();
             try {
                 PreparedStatement statement = job.adds ? session.add() : session.read();
                 statement.setLong(1, id);
-                number(statement);
+                PostgresServers.number(statement);
             } catch (SQLException failure) {
                 throw new IllegalStateException(failure);
             } finally {
@@ -194,42 +74,19 @@ final class PostgresCluster implements Peer {
 
     @Override
     public long total() throws SQLException {
-        return number("select sum(value) from counters");
-    }
-
-    private long number(String query) throws SQLException {
-        try (PreparedStatement statement = sessions.getFirst().connection().prepareStatement(query)) {
-            return number(statement);
-        }
-    }
-
-    private static long number(PreparedStatement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
-            row.next();
-            return row.getLong(1);
+        try (PreparedStatement sum =
+                sessions.getFirst().connection().prepareStatement("select sum(value) from counters")) {
+            return PostgresServers.number(sum);
         }
     }
 
     @Override
     public Duration cpu() {
-        return servers.stream()
-                .flatMap(Process::children)
-                .map(child -> child.info().totalCpuDuration().orElse(Duration.ZERO))
-                .reduce(Target.cpuOf(servers.stream()), Duration::plus);
+        return servers.cpu();
     }
 
-    /** Shuts down in order, since a killed server leaves its shared memory behind. */
     @Override
     public void close() throws Exception {
-        for (Session session : sessions) {
-            session.connection().close();
-        }
-        for (Process server : servers) {
-            server.destroy();
-            if (!server.waitFor(1, TimeUnit.MINUTES)) {
-                server.destroyForcibly();
-            }
-        }
-        FileSystemUtils.deleteRecursively(directory);
+        servers.close();
     }
 }

@@ -5,6 +5,7 @@ import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Work;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -103,7 +104,7 @@ final class MeteredCluster implements AutoCloseable {
         List<Work> after = workOf(processes);
         List<Work> perWrite = new ArrayList<>();
         for (int i = 0; i < processes.size(); i++) {
-            perWrite.add(after.get(i).perWriteSince(before.get(i), writes));
+            perWrite.add(after.get(i).perCallSince(before.get(i), writes));
         }
         return perWrite;
     }

@@ -1,4 +1,4 @@
-package io.raftify.benchmarks.writes;
+package io.raftify.benchmarks.harness;
 
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
@@ -6,10 +6,10 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /** The bytes that a process has allocated on its heap, and its CPU time in microseconds. */
-record Work(double bytes, double micros) implements Serializable {
+public record Work(double bytes, double micros) implements Serializable {
 
     /** Includes the threads that have ended. JDK 17 has that attribute from update 9 on, but not in its API. */
-    static Work ofThisProcess() throws JMException {
+    public static Work ofThisProcess() throws JMException {
         long bytes = (Long) ManagementFactory.getPlatformMBeanServer()
                 .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
         long nanos =
@@ -17,7 +17,7 @@ record Work(double bytes, double micros) implements Serializable {
         return new Work(bytes, nanos / 1e3);
     }
 
-    Work perWriteSince(Work before, int writes) {
-        return new Work((bytes - before.bytes) / writes, (micros - before.micros) / writes);
+    public Work perCallSince(Work before, long calls) {
+        return new Work((bytes - before.bytes) / calls, (micros - before.micros) / calls);
     }
 }
