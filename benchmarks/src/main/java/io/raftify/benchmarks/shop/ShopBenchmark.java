@@ -1,0 +1,172 @@
+package io.raftify.benchmarks.shop;
+
+import io.raftify.benchmarks.harness.Baseline;
+import io.raftify.benchmarks.harness.PostgresServers;
+import io.raftify.benchmarks.harness.Results;
+import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.shop.Comparison.Cell;
+import io.raftify.benchmarks.shop.app.RandomOrders;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The entry point of {@code benchmarks/run-shop}, which measures a small shop on three members and on PostgreSQL with two standbys.
+ *
+ * <ul>
+ *   <li><b>Save</b> puts an order under its customer's number, and returns it. PostgreSQL upserts it as {@code jsonb}.
+ *   <li><b>Place</b> is an atomic command with an idempotency key. It lowers five stocks, raises the customer's total, and inserts the
+ *       order with an index by customer. PostgreSQL does that in a JDBC transaction, and in a stored function.
+ *   <li><b>Checkout</b> is Place with a timer, an event and an effect. It counts when its effect has run.
+ *   <li><b>Page</b> is a linearizable query for 20 orders of one customer, by the index. PostgreSQL's caller parses their JSON.
+ * </ul>
+ *
+ * <p>Short rounds mislead, because the rate of commands depends on the time since the last snapshot. So a cluster warms up beyond its
+ * second snapshot, and each of its rounds lasts from one snapshot to the next. The members have the default settings, except for an
+ * election timeout of 10 s and 60 s for proposals and reads. The run fails unless stock, orders and totals add up on every member and on
+ * PostgreSQL's primary.
+ */
+public final class ShopBenchmark {
+
+    private static final String USAGE = """
+            benchmarks/run-shop [options]
+              --short            a smoke test with a tiny shop, frequent snapshots and one round; its figures mean nothing
+              --only A,B         any of place, checkout, save, page (all)
+              --entries N        items, and customers (10000)
+              --callers N        concurrent callers (64)
+              --rounds N         measurements of each job, after the warm-up (3)
+              --seconds N        length of a round of Page or of PostgreSQL; the others last from snapshot to snapshot (15)
+              --warm-up N        least seconds of unmeasured load on each cluster; PostgreSQL gets a third (200)
+              --jfr              writes a flight recording for each member and job
+              --jvm OPTION       for the members, after -Xmx1g and G1; repeatable, and -D sets a property
+              --work DIR         parent of the run's directory (benchmarks/target/shop)
+            If BENCHMARKS_BASELINE names a built checkout, Place also runs on that build. PostgreSQL is skipped if it is absent.
+
+            benchmarks/run-shop layer [options]
+              measures the time and the allocated bytes of each command in one JVM; its --help lists the options
+            """;
+
+    private static final List<String> PARTS = List.of("place", "checkout", "save", "page");
+
+    private static final List<String> DEFAULTS = words("--entries " + RandomOrders.FULL_SIZE
+            + " --rounds 3 --warm-up 200 --jvm -Xmx1g --jvm -XX:+UseG1GC --work benchmarks/target/shop");
+
+    private static final List<String> SHORT =
+            words("--entries 50 --callers 8 --rounds 1 --seconds 1 --warm-up 1 --jvm -Draftify.snapshot.bytes=64KB");
+
+    private static final String BEAN = "Bean";
+    private static final String BASELINE = "Baseline";
+    private static final String POSTGRES = PostgresShop.NAME;
+
+    private final Settings settings;
+    private final List<String> parts;
+
+    private ShopBenchmark(Settings settings, List<String> parts) {
+        this.settings = settings;
+        this.parts = parts;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        Locale.setDefault(Locale.ROOT);
+        if (List.of(arguments).contains("--help")) {
+            System.out.print(USAGE);
+            return;
+        }
+        // Not forcibly, because a killed PostgreSQL leaves its shared memory behind.
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
+        parse(new ArrayList<>(List.of(arguments))).run();
+    }
+
+    private static List<String> words(String line) {
+        return List.of(line.split(" ", -1));
+    }
+
+    private static ShopBenchmark parse(List<String> words) {
+        List<String> parts = PARTS;
+        int only = words.indexOf("--only");
+        if (only >= 0 && only + 1 < words.size()) {
+            parts = List.of(words.remove(only + 1).split(",", -1));
+            words.remove(only);
+        }
+        if (!PARTS.containsAll(parts)) {
+            throw new IllegalArgumentException("--only accepts only " + PARTS + ".");
+        }
+        if (words.remove("--short")) {
+            words.addAll(0, SHORT);
+        }
+        words.addAll(0, DEFAULTS);
+        return new ShopBenchmark(Settings.parse(words.toArray(String[]::new)), parts);
+    }
+
+    private void run() throws Exception {
+        Files.createDirectories(settings.work());
+        Results table = new Results();
+        if (parts.contains("place") || parts.contains("checkout")) {
+            placing().run(table);
+        }
+        if (parts.contains("save")) {
+            saving().run(table);
+        }
+        if (parts.contains("page")) {
+            paging().run(table);
+        }
+        table.add(
+                "Conditions",
+                "Java %s, %d cores, %,d items and customers, %d callers; median (range) of %d rounds. The data adds up."
+                        .formatted(
+                                Runtime.version(),
+                                Runtime.getRuntime().availableProcessors(),
+                                settings.entries(),
+                                settings.callers(),
+                                settings.rounds()));
+        table.write(settings.work().resolve("results.md"));
+    }
+
+    /** Checkout has its own cluster, so that Place does not pay for its timers. */
+    private Comparison placing() {
+        Comparison comparison = new Comparison(settings);
+        if (parts.contains("place")) {
+            comparison.add(new BeanShop(BEAN, null, settings, Job.PLACE));
+            Baseline.fromEnvironment()
+                    .ifPresent(baseline -> comparison.add(new BeanShop(BASELINE, baseline, settings, Job.PLACE)));
+            addPostgres(comparison, Job.PLACE, Job.PLACE_BY_FUNCTION);
+        }
+        if (parts.contains("checkout")) {
+            comparison.add(new BeanShop(BEAN, null, settings, Job.CHECKOUT));
+        }
+        Cell place = new Cell(BEAN, Job.PLACE);
+        comparison.compare(place, new Cell(BASELINE, Job.PLACE));
+        comparison.compare(place, new Cell(POSTGRES, Job.PLACE));
+        comparison.compare(place, new Cell(POSTGRES, Job.PLACE_BY_FUNCTION));
+        comparison.compare(new Cell(BEAN, Job.CHECKOUT), place);
+        return comparison;
+    }
+
+    private Comparison saving() {
+        Comparison comparison = new Comparison(settings);
+        comparison.add(new BeanShop(BEAN, null, settings, Job.SAVE, Job.SAVE_IN_HEAP));
+        addPostgres(comparison, Job.SAVE);
+        comparison.compare(new Cell(BEAN, Job.SAVE), new Cell(POSTGRES, Job.SAVE));
+        comparison.compare(new Cell(BEAN, Job.SAVE_IN_HEAP), new Cell(POSTGRES, Job.SAVE));
+        return comparison;
+    }
+
+    private Comparison paging() {
+        Comparison comparison = new Comparison(settings);
+        comparison.add(new BeanShop(BEAN, null, settings, Job.PAGE_HOT, Job.PAGE_ALL));
+        addPostgres(comparison, Job.PAGE_HOT, Job.PAGE_ALL);
+        comparison.compare(new Cell(BEAN, Job.PAGE_HOT), new Cell(POSTGRES, Job.PAGE_HOT));
+        comparison.compare(new Cell(BEAN, Job.PAGE_ALL), new Cell(POSTGRES, Job.PAGE_ALL));
+        return comparison;
+    }
+
+    private void addPostgres(Comparison comparison, Job... jobs) {
+        PostgresServers.programs()
+                .ifPresentOrElse(
+                        programs -> comparison.add(new PostgresShop(programs, settings, jobs)),
+                        () -> System.out.println("Skipping PostgreSQL, which is absent."));
+    }
+}
