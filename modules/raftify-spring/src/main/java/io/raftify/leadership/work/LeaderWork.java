@@ -49,7 +49,11 @@ public final class LeaderWork implements AutoCloseable {
         this.period = period;
     }
 
-    /** @param period the time since the previous call of the job on this member; null if there was none */
+    /**
+     * Begins a call of a job on the current thread.
+     *
+     * @param period the time since the previous call of the job on this member; null if there was none
+     */
     public static LeaderWork beginJob(Job job, @Nullable Duration period) {
         for (LeaderWork work = CURRENT.get(); work != null; work = work.caller) {
             work.calledJob = true;
