@@ -390,8 +390,8 @@ class FailureAnalyzersTests {
                 .map(RecordComponent::getName)
                 .toList();
 
-        List<String> settings =
-                Stream.concat(components.stream(), Stream.of("lmdbMapSize")).toList();
+        List<String> settings = Stream.concat(components.stream(), Stream.of("lmdbMapSize", "stepAsideAfter"))
+                .toList();
         assertThat(InvalidSettingFailureAnalyzer.PROPERTIES).containsOnlyKeys(settings);
         for (String component : settings) {
             FailureAnalysis analysis = new InvalidSettingFailureAnalyzer(new MockEnvironment())
