@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -242,6 +243,10 @@ class TokenReachTests {
 
     TokenReachTests(RaftCluster cluster) {
         this.member = cluster.leader();
+    }
+
+    @BeforeEach
+    void endTheStart() {
         started = true;
     }
 
