@@ -5,6 +5,7 @@ import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.certain.CertainValues;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.LossReason;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -59,6 +61,7 @@ public final class CborCommandCodec implements CommandCodec {
     private final CborFormat format;
     private final CborFormat bounded;
     private final CborFormat strict;
+    private final CertainValues certain;
     private final ValueGraphs argumentGraphs;
     private final ValueGraphs resultGraphs;
     private final Supplier<CborFormat> inWrittenOrder;
@@ -72,6 +75,7 @@ public final class CborCommandCodec implements CommandCodec {
 
     public CborCommandCodec(CborFormat format) {
         this.format = format;
+        this.certain = new CertainValues(format);
         this.argumentGraphs = new ValueGraphs(format, true);
         this.resultGraphs = new ValueGraphs(format, false);
         this.bounded = format.forArguments();
@@ -286,6 +290,9 @@ public final class CborCommandCodec implements CommandCodec {
             return ResultCheck.EXACT;
         }
         Values type = values(method.resultType());
+        if (type.certainlyExact().test(result)) {
+            return ResultCheck.EXACT;
+        }
         Losses losses = lossesOf(type, result, payload);
         if (losses != null && losses.isTreeComplete() && losses.omitted() != null) {
             reportResult(method, losses.omitted());
@@ -372,6 +379,17 @@ public final class CborCommandCodec implements CommandCodec {
         } catch (RuntimeException | AssertionError unreadable) {
             return null;
         }
+    }
+
+    /** Whether {@link #decodeCall} would certainly return these arguments as they are. They must have been encoded without an error. */
+    boolean areCertainlyExact(ReplicatedMethod method, @Nullable Object[] arguments) {
+        List<Type> types = method.argumentTypes();
+        for (int i = 0; i < types.size(); i++) {
+            if (!values(types.get(i)).certainlyExact().test(arguments[i])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** What one argument loses as a tree; null if it has none that can be read. */
@@ -516,7 +534,8 @@ public final class CborCommandCodec implements CommandCodec {
                 ValueType.of(resolvable),
                 format.writer(resolvable),
                 bounded.writer(resolvable),
-                format.reader(resolvable));
+                format.reader(resolvable),
+                certain.testFor(resolvable));
     }
 
     private static String reason(RuntimeException failure) {
@@ -534,7 +553,12 @@ public final class CborCommandCodec implements CommandCodec {
         }
     }
 
-    private record Values(ValueType model, ObjectWriter writer, ObjectWriter argumentWriter, ObjectReader reader) {
+    private record Values(
+            ValueType model,
+            ObjectWriter writer,
+            ObjectWriter argumentWriter,
+            ObjectReader reader,
+            Predicate<@Nullable Object> certainlyExact) {
 
         /** Jackson would write a composite key as its {@code toString()}. */
         boolean hasTree(@Nullable Object value) {

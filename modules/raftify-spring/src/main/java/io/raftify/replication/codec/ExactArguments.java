@@ -48,7 +48,8 @@ final class ExactArguments {
         BitSet failed = new BitSet(0);
         try {
             byte[] payload = codec.encodeCall(method, arguments, failed::set);
-            if (areExact(method, arguments, codec.decodeCall(method, payload, failed::set))) {
+            if (codec.areCertainlyExact(method, arguments)
+                    || areExact(method, arguments, codec.decodeCall(method, payload, failed::set))) {
                 return payload;
             }
         } catch (IllegalArgumentException noTree) {

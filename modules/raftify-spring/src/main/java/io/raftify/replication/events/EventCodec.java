@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.certain.CertainValues;
 import io.raftify.replication.encoding.change.TypeChanges;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.LossReason;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +34,15 @@ final class EventCodec {
     private static final Logger log = LoggerFactory.getLogger(EventCodec.class);
     private static final int MAX_WARNINGS = 1_000;
 
-    private record Binding(ObjectWriter writer, ObjectReader reader, long form, TypeChanges changes) {}
+    private record Binding(
+            ObjectWriter writer,
+            ObjectReader reader,
+            Predicate<@Nullable Object> certainlyExact,
+            long form,
+            TypeChanges changes) {}
 
     private final CborFormat format = new CborFormat().withoutCoercions();
+    private final CertainValues certain = new CertainValues(format);
     private final Map<Class<?>, Binding> bindings = new HashMap<>();
     private final Set<String> reported = new HashSet<>();
 
@@ -59,16 +67,9 @@ final class EventCodec {
             if (cbor.length > MAX_BYTES) {
                 throw new Unusable("it has more than " + MAX_BYTES + " bytes");
             }
-            ValueChecks.requireRoundTrip(event, binding.reader(), cbor, losses -> {
-                String lost = losses.forAnyReceiver();
-                String fatal = compatibility.isPreview4() && losses.has(LossReason.TRANSIENT_FIELDS)
-                        ? null
-                        : losses.missingContent();
-                if (fatal == null && lost != null) {
-                    inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
-                }
-                return fatal;
-            });
+            if (!binding.certainlyExact().test(event)) {
+                requireRoundTrip(event, type, binding.reader(), cbor);
+            }
             return Event.newBuilder()
                     .setType(type.getName())
                     .setForm(binding.form())
@@ -78,6 +79,19 @@ final class EventCodec {
             report(type.getName(), "serialized", failure, "Publish a small record of serializable types.");
             return Event.getDefaultInstance();
         }
+    }
+
+    private void requireRoundTrip(Object event, Class<?> type, ObjectReader reader, byte[] cbor) {
+        ValueChecks.requireRoundTrip(event, reader, cbor, losses -> {
+            String lost = losses.forAnyReceiver();
+            String fatal = compatibility.isPreview4() && losses.has(LossReason.TRANSIENT_FIELDS)
+                    ? null
+                    : losses.missingContent();
+            if (fatal == null && lost != null) {
+                inexact.add("An event of type " + type.getName() + " was sent to clients, although " + lost + ".");
+            }
+            return fatal;
+        });
     }
 
     /** Returns null if the event was not sent, or cannot be created as it was. Initializes only classes of the wanted types. */
@@ -112,6 +126,7 @@ final class EventCodec {
             return new Binding(
                     CborFormat.taggingConstants(format.writer(type)),
                     format.reader(type),
+                    certain.testFor(type),
                     form,
                     new TypeChanges(format, type));
         });

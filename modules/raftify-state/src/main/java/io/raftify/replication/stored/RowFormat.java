@@ -4,6 +4,7 @@ import io.raftify.node.StateTable;
 import io.raftify.replication.bytecode.ConstructorFingerprint;
 import io.raftify.replication.encoding.Redacted;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.certain.CertainValues;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ final class RowFormat {
     private final ObjectWriter writer;
     private final ObjectReader reader;
     private final Function<byte[], Object> values;
+    private final Predicate<@Nullable Object> certainlyExact;
     private final long fingerprint;
     private final boolean needsCopies;
     private final boolean hasConstants;
@@ -82,6 +85,7 @@ final class RowFormat {
         needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
+        certainlyExact = new CertainValues(cbor).testFor(valueType);
         hasLookups = HAS_LOOKUPS.apply(ValueType.of(valueType));
         hasConstants = HAS_CONSTANTS.apply(ValueType.of(valueType));
         values = cbor.repeatedReader(valueType);
@@ -281,6 +285,9 @@ final class RowFormat {
     /** @throws UnfitValueException if the entry would come back as another one */
     void check(Object key, Object value, byte[] encoded, boolean exactObjects) {
         keys.check(key);
+        if (certainlyExact.test(value)) {
+            return;
+        }
         ValueChecks.requireRoundTrip(value, reader, encoded, hasLookups ? losses -> fatal(losses, exactObjects) : null);
     }
 

@@ -4,12 +4,14 @@ import io.raftify.replication.encoding.exact.ConstantTags;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.ser.PropertyWriter;
 
 /**
  * Writes objects of one class and refuses those of its subclasses: they would be read back as the declared class and
@@ -84,6 +86,11 @@ final class ExactClassSerializer extends ValueSerializer<Object> {
                         context.constructType(type));
             }
         }
+    }
+
+    @Override
+    public Iterator<PropertyWriter> properties() {
+        return fields.properties();
     }
 
     @Override

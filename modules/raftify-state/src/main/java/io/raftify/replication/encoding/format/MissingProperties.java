@@ -118,7 +118,7 @@ public final class MissingProperties {
         }
     }
 
-    private static boolean isNonNull(Field field) {
+    static boolean isNonNull(Field field) {
         if (!KotlinDetector.isKotlinReflectPresent()) {
             // A member with kotlin-reflect would replace the null, so this one must not keep it.
             return KotlinTypes.isKotlin(field.getDeclaringClass()) && KotlinInitializer.isMarkedNotNull(field);
