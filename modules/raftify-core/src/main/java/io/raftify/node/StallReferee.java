@@ -43,6 +43,11 @@ public interface StallReferee {
         return null;
     }
 
+    /** Whether a query that {@linkplain BlockingQuery#precedesToken precedes a token} runs now, even if no command waits for it. */
+    default boolean runsQueryBeforeToken() {
+        return false;
+    }
+
     /** The evidence of all that this leader has let out. Unlike a note, it reaches the followers without the log. */
     default byte[] answers() {
         return new byte[0];

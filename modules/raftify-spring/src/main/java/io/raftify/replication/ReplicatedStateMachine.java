@@ -589,6 +589,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
 
         @Override
+        public boolean runsQueryBeforeToken() {
+            return gate.blockingQueries().anyPrecedesToken();
+        }
+
+        @Override
         public Set<String> commandNames(Set<Integer> hashCodes) {
             return guarded.commandNames(hashCodes);
         }

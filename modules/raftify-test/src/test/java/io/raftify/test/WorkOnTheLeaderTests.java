@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,6 +206,30 @@ class WorkOnTheLeaderTests {
         assertThat(advice())
                 .contains("scan", "Office.sendWithToken()", SNAPSHOT_QUERY)
                 .doesNotContain(PATIENCE, DRAIN_TIMEOUT);
+    }
+
+    /** A new leader looks once for a query that it has brought along. In most rounds, the job begins before that. */
+    @RepeatedTest(3)
+    void jobThatBeginsWithAnElectionSendsWithItsToken() throws Exception {
+        RaftClusterNode former = startOver();
+        for (RaftClusterNode node : cluster.nodes()) {
+            if (!node.equals(former)) {
+                Office office = node.bean(Office.class);
+                var unused = threads.scheduleWithFixedDelay(office::sendWithToken, 0, 1, TimeUnit.MILLISECONDS);
+            }
+        }
+        cluster.kill(former);
+        awaitFirstScan();
+        RaftClusterNode elected = cluster.node(runners.get(0));
+
+        await().during(Duration.ofSeconds(2))
+                .atMost(MINUTE)
+                .failFast(() -> !elected.status().leading())
+                .until(() -> scans.get() == 1);
+        firstScanEnds.complete(null);
+
+        await().atMost(MINUTE).until(() -> !sentTokens.isEmpty());
+        assertThat(sentTokens).containsExactly(elected.status().term());
     }
 
     @Test

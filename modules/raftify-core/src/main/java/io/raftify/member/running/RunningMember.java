@@ -156,7 +156,7 @@ public final class RunningMember implements Replica, PeerRules {
                 context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
         this.changes = ChangeParts.create(
-                context, consensus, peers, calls, referee, applier::isInLongQuery, progress::isStalled);
+                context, consensus, peers, calls, referee, this::shouldPassLeadershipOn, progress::isStalled);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
 
@@ -626,6 +626,11 @@ public final class RunningMember implements Replica, PeerRules {
     @Override
     public boolean isInLongQuery() {
         return applier.isInLongQuery();
+    }
+
+    /** A job can begin its query right after the election, and would lose its token in a hand-over. */
+    private boolean shouldPassLeadershipOn() {
+        return applier.isInLongQuery() && !referee.runsQueryBeforeToken();
     }
 
     @Override

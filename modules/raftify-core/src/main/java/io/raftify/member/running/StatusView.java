@@ -1,6 +1,5 @@
 package io.raftify.member.running;
 
-import io.raftify.member.apply.AppliedIndex;
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.apply.DiskRoom;
@@ -40,7 +39,7 @@ final class StatusView {
     private final MemberStore store;
     private final Consensus consensus;
     private final Applier applier;
-    private final AppliedIndex applied;
+    private final ApplyParts apply;
     private final Parking parking;
     private final FailStop failStop;
     private final DiskRoom room;
@@ -62,7 +61,7 @@ final class StatusView {
         this.store = context.store();
         this.consensus = consensus;
         this.applier = apply.applier();
-        this.applied = apply.applied();
+        this.apply = apply;
         this.parking = apply.parking();
         this.failStop = context.failStop();
         this.room = apply.room();
@@ -97,7 +96,7 @@ final class StatusView {
         // The engine counts a command some moments after its caller has the result.
         long stoppedAt = applier.stoppedAt();
         long appliedIndex =
-                stoppedAt == Replica.NOT_STOPPED ? Math.max(log.appliedIndex(), applied.known()) : stoppedAt;
+                stoppedAt == Replica.NOT_STOPPED ? apply.deliveredIndex(log) : stoppedAt;
         String failure = failStop.reason();
         return new NodeStatus(
                 settings.nodeId(),
@@ -155,7 +154,7 @@ final class StatusView {
     Map<String, Impairment> impairedMembers() {
         Map<String, Impairment> impaired = new TreeMap<>();
         addImpairment(impaired, settings.nodeId(), diskIdentity.reentering(), room.refusal() != null);
-        for (PeerStatus peer : peers.peers(applied.known())) {
+        for (PeerStatus peer : peers.peers(apply.applied().known())) {
             MemberReport report = peers.report(peer.nodeId());
             if (report != null && peer.connected()) {
                 addImpairment(impaired, peer.nodeId(), report.getReentering(), report.getDiskFull());

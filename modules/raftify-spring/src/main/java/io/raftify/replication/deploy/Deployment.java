@@ -583,6 +583,11 @@ public final class Deployment implements Referee, AutoCloseable {
     }
 
     @Override
+    public boolean runsQueryBeforeToken() {
+        return state.runsQueryBeforeToken();
+    }
+
+    @Override
     public boolean mayTakeOver() {
         return run().steppingAside.mayTakeOver();
     }

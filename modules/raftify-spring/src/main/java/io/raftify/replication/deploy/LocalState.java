@@ -36,6 +36,9 @@ public interface LocalState {
     /** See {@link io.raftify.node.StallReferee#blockingQuery}. */
     @Nullable BlockingQuery blockingQuery();
 
+    /** See {@link io.raftify.node.StallReferee#runsQueryBeforeToken}. */
+    boolean runsQueryBeforeToken();
+
     /** The names of the commands with these hash codes. */
     Set<String> commandNames(Set<Integer> hashCodes);
 

@@ -74,6 +74,11 @@ public final class BlockingQueries {
         }
     }
 
+    /** Whether a job is in a query, and may ask for its token afterwards. */
+    public boolean anyPrecedesToken() {
+        return running.stream().anyMatch(Running::precedesToken);
+    }
+
     /** Null if no command waits. Of several queries, it names one that precedes a token, or else the oldest of a job or an effect. */
     public @Nullable BlockingQuery current() {
         long wait = currentWait;
