@@ -6,14 +6,22 @@ import com.sun.management.ThreadMXBean;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
 import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +44,9 @@ class WriteAllocationTests {
     /** The same over three members and a client. */
     private static final long BYTES_PER_WRITE_OF_CLIENT = 31_600;
 
+    /** The sum over three members for an order of five lines, which a command puts into a stored map and returns. */
+    private static final long BYTES_PER_ORDER = 1;
+
     private static final String[] SERVICE = {
         "raftify.service.enabled=true", "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0"
     };
@@ -46,10 +57,20 @@ class WriteAllocationTests {
     @Test
     void writeAllocatesAtMostATenthMoreThanRecorded(@TempDir Path directory) {
         try (Members members = new Members(3, directory, Application.class, SERVICE).start()) {
-            assertBytesPerWrite(members, members.bean(members.leader(), Counters.class), BYTES_PER_WRITE);
+            Counters ofLeader = members.bean(members.leader(), Counters.class);
+            assertBytesPerWrite(() -> bytesPerCount(members, ofLeader), BYTES_PER_WRITE);
             try (ConfigurableApplicationContext client = startClient(members)) {
-                assertBytesPerWrite(members, client.getBean(Counters.class), BYTES_PER_WRITE_OF_CLIENT);
+                Counters ofClient = client.getBean(Counters.class);
+                assertBytesPerWrite(() -> bytesPerCount(members, ofClient), BYTES_PER_WRITE_OF_CLIENT);
             }
+        }
+    }
+
+    @Test
+    void orderAllocatesAtMostATenthMoreThanRecorded(@TempDir Path directory) {
+        try (Members members = new Members(3, directory, ShopApplication.class).start()) {
+            Orders ofLeader = members.bean(members.leader(), Orders.class);
+            assertBytesPerWrite(() -> bytesPerOrder(members, ofLeader), BYTES_PER_ORDER);
         }
     }
 
@@ -64,10 +85,10 @@ class WriteAllocationTests {
                         "--raftify.client.timeout=60s");
     }
 
-    private static void assertBytesPerWrite(Members members, Counters caller, long recorded) {
+    private static void assertBytesPerWrite(LongSupplier round, long recorded) {
         List<Long> rounds = new ArrayList<>();
         do {
-            rounds.add(bytesPerWrite(members, caller));
+            rounds.add(round.getAsLong());
         } while (rounds.size() < MAX_ROUNDS && Collections.min(rounds) > recorded);
 
         System.out.println("Bytes per write: " + rounds);
@@ -78,17 +99,32 @@ class WriteAllocationTests {
                 .isLessThan(recorded * 11 / 10);
     }
 
-    private static long bytesPerWrite(Members members, Counters caller) {
-        long expectedCount = caller.count("visits") + WRITES_PER_ROUND;
-        List<CompletableFuture<Long>> writes = new ArrayList<>(WRITES_PER_ROUND);
+    private static long bytesPerCount(Members members, Counters caller) {
+        long expected = caller.count("visits") + WRITES_PER_ROUND;
+        return bytesPerWrite(
+                number -> caller.add("visits"),
+                () -> assertThat(members.ids())
+                        .allMatch(id -> members.bean(id, Counters.class).count("visits") == expected));
+    }
+
+    private static long bytesPerOrder(Members members, Orders caller) {
+        int expected = caller.size() + WRITES_PER_ROUND;
+        List<Order> orders = Stream.generate(Order::random).limit(WRITES_PER_ROUND).toList();
+        return bytesPerWrite(
+                number -> caller.save(orders.get(number)),
+                () -> assertThat(members.ids())
+                        .allMatch(id -> members.bean(id, Orders.class).size() == expected));
+    }
+
+    /** The check waits until every member has applied the writes. */
+    private static long bytesPerWrite(IntFunction<CompletableFuture<?>> write, Runnable check) {
+        List<CompletableFuture<?>> writes = new ArrayList<>(WRITES_PER_ROUND);
         Map<Long, Long> before = bytesByThread();
         for (int i = 0; i < WRITES_PER_ROUND; i++) {
-            writes.add(caller.add("visits"));
+            writes.add(write.apply(i));
         }
         writes.forEach(CompletableFuture::join);
-        for (String id : members.ids()) {
-            assertThat(members.bean(id, Counters.class).count("visits")).isEqualTo(expectedCount);
-        }
+        check.run();
         long bytes = bytesByThread().entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
                 .sum();
@@ -130,6 +166,43 @@ class WriteAllocationTests {
         @ReplicatedQuery
         public long count(String name) {
             return counters.getOrDefault(name, 0L);
+        }
+    }
+
+    @EnableAutoConfiguration
+    @Import(Orders.class)
+    static class ShopApplication {}
+
+    record Line(int item, String title, int quantity, BigDecimal price) {}
+
+    record Order(UUID id, Instant created, String address, List<Line> lines) {
+
+        Order {
+            lines = List.copyOf(lines);
+        }
+
+        static Order random() {
+            List<Line> lines = IntStream.range(0, 5)
+                    .mapToObj(item -> new Line(item, "Catalog item " + item, 2, BigDecimal.valueOf(199 + item, 2)))
+                    .toList();
+            return new Order(UUID.randomUUID(), Instant.now(), "12 Market Street, Springfield", lines);
+        }
+    }
+
+    static class Orders {
+
+        @ReplicatedState
+        private final StoredMap<UUID, Order> orders = StoredMap.create();
+
+        @ReplicatedCommand("orders.save")
+        public CompletableFuture<Order> save(Order order) {
+            orders.put(order.id(), order);
+            return CompletableFuture.completedFuture(order);
+        }
+
+        @ReplicatedQuery
+        public int size() {
+            return orders.size();
         }
     }
 }
