@@ -29,6 +29,7 @@ import io.raftify.replication.deploy.Deployments;
 import io.raftify.replication.deploy.EntryWriter;
 import io.raftify.replication.deploy.ExposureLimit;
 import io.raftify.replication.deploy.LocalState;
+import io.raftify.replication.deploy.ResultHash;
 import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.divergence.Checkpoints;
 import io.raftify.replication.divergence.Divergence;
@@ -300,7 +301,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             CommandEffects effects = new CommandEffects();
             CommandOutcome outcome = applyNow(command, effects);
             origin.applied(command.index());
-            boolean recorded = guarded != null && guarded.applied(command, outcome);
+            long resultHash = guarded != null || deployment != null ? ResultHash.of(outcome) : 0;
+            boolean recorded = guarded != null && guarded.applied(command, outcome, resultHash);
             if (guarded == null) {
                 checkpoints.applied(command.index());
             }
@@ -313,7 +315,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
                 int published = deployment.command().hashesEvents() ? events.hash(effects.events()) : 0;
                 // The same code has decided the command under its former id, so this replay is as good as a record.
                 boolean sameCode = isFormerBuild.test(deployment.command().decider());
-                deployment.command().end(outcome, published, recorded || sameCode);
+                deployment.command().end(outcome, resultHash, published, recorded || sameCode);
                 fate = deployment.command().eventsOf(outcome, published);
             }
             events.applied(command.index(), effects.events(), fate);

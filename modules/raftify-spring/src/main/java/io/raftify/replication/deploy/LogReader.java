@@ -117,13 +117,13 @@ final class LogReader {
         return note.getHashesEvents();
     }
 
-    void ran(CommandOutcome outcome, int events, boolean inRecord) {
+    void ran(CommandOutcome outcome, long resultHash, int events, boolean inRecord) {
         recorded = inRecord;
         if (note.getBuild() == 0) {
             // A member of an earlier release keeps no hash, so all members begin again after its commands.
             hash.restore(List.of(), List.of());
         } else {
-            hash.add(logged.index(), outcome, note.getHashesException(), events);
+            hash.add(logged.index(), outcome, resultHash, note.getHashesException(), events);
         }
     }
 

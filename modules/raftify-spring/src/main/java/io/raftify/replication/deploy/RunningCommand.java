@@ -121,11 +121,12 @@ public final class RunningCommand {
     /**
      * The running command has ended.
      *
+     * @param resultHash the outcome's {@link ResultHash}
      * @param events the hash of its events; 0 if there is none
      * @param recorded whether the deciding build's replay record has the same outcome
      */
-    public void end(CommandOutcome outcome, int events, boolean recorded) {
-        shell.reader.ran(outcome, events, recorded || shell.company().alone());
+    public void end(CommandOutcome outcome, long resultHash, int events, boolean recorded) {
+        shell.reader.ran(outcome, resultHash, events, recorded || shell.company().alone());
         if (isOfOtherBuild() && !recorded && (outcome.hasException() || shell.hash.varies(outcome.getCommand()))) {
             shell.retried.computed(outcome);
         }

@@ -35,10 +35,11 @@ final class RunningHash {
     /**
      * Adds an outcome. The text of an exception never counts.
      *
+     * @param resultHash the outcome's {@link ResultHash}
      * @param withException whether the type of an exception counts
      * @param events the hash of the command's events; 0 if they do not count
      */
-    synchronized void add(long index, CommandOutcome outcome, boolean withException, int events) {
+    synchronized void add(long index, CommandOutcome outcome, long resultHash, boolean withException, int events) {
         int command = outcome.getCommand().hashCode();
         Sum sum = sumOf(command);
         boolean varies = varying.contains(command);
@@ -49,9 +50,8 @@ final class RunningHash {
                     1, withException ? outcome.getException().getType().hashCode() : 0);
             details = ResultHash.ofFields(outcome.getException());
         } else {
-            long result = ResultHash.of(outcome);
-            hash = varies ? 0 : result;
-            details = varies ? result : 0;
+            hash = varies ? 0 : resultHash;
+            details = varies ? resultHash : 0;
             sum.form = Long.hashCode(outcome.getResultForm());
         }
         long added = ResultHash.mix(ResultHash.mix(index, hash), varies ? 0 : events);

@@ -234,10 +234,11 @@ public final class History {
     /**
      * Checks or records a command that was applied.
      *
+     * @param resultHash the outcome's {@link io.raftify.replication.deploy.ResultHash}
      * @return whether the record of the build that decided the command has the same outcome
      * @throws UnsupportedEntryException if it produced something else before; the state is not served any more
      */
-    public boolean applied(CommittedCommand command, CommandOutcome outcome) {
+    public boolean applied(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         ReplayCheck replay = check;
         if (replay != null) {
             try {
@@ -246,8 +247,8 @@ public final class History {
                 gate.condemn(String.valueOf(rejected.getMessage()));
                 throw rejected;
             }
-            replayed = isOverruled(replay) ? outcome : replay.forRetries(command, outcome);
-            changedAnswer |= replay.changesAnswer(command, outcome)
+            replayed = isOverruled(replay) ? outcome : replay.forRetries(command, outcome, resultHash);
+            changedAnswer |= replay.changesAnswer(command, outcome, resultHash)
                     && deployments.test(deployment -> deployment.command().needsSameAnswer(outcome));
             long recordedBy = changedAnswer ? 0 : replay.recordedBy(command.index());
             if (command.index() >= replay.lastIndex()) {
@@ -265,7 +266,7 @@ public final class History {
         counts = !deployments.test(deployment -> !deployment.command().counts());
         ReplayRecord open = counts ? record : null;
         if (open != null) {
-            open.add(command, outcome);
+            open.add(command, outcome, resultHash);
         }
         proof.settled(command.index());
         checkpoints.applied(command.index(), this::recordDigests);

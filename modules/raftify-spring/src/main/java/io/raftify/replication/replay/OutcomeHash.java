@@ -5,6 +5,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.replication.deploy.ResultHash;
 import io.raftify.replication.wire.CommandOutcome;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What one command produced, reduced to what a refactoring leaves unchanged.
@@ -24,6 +25,9 @@ record OutcomeHash(long index, int entry, int form, int value) {
 
     private static final int CBOR_ARRAY = 4;
 
+    /** What each byte adds to a hash. */
+    private static final int[] MIXED = IntStream.range(0, 256).map(each -> mix((byte) each)).toArray();
+
     static OutcomeHash of(CommittedCommand command, CommandOutcome outcome) {
         int entry = command.id().hashCode();
         return outcome.hasException()
@@ -34,22 +38,25 @@ record OutcomeHash(long index, int entry, int form, int value) {
     /**
      * A second hash, which also depends on the order of the values and on the type of an exception. It follows the first one in the
      * record, where earlier releases skip it.
+     *
+     * @param resultHash the outcome's {@link ResultHash}
      */
-    static OutcomeHash exact(CommittedCommand command, CommandOutcome outcome) {
+    static OutcomeHash exact(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         int value = outcome.hasException()
                 ? outcome.getException().getType().hashCode()
-                : Long.hashCode(ResultHash.of(outcome));
+                : Long.hashCode(resultHash);
         return new OutcomeHash(command.index(), command.id().hashCode(), EXACT, value);
     }
 
     /** What the record keeps of an outcome: the two hashes above, and for an exception a third one of its fields. */
-    static List<OutcomeHash> all(CommittedCommand command, CommandOutcome outcome) {
+    static List<OutcomeHash> all(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         OutcomeHash first = of(command, outcome);
+        OutcomeHash second = exact(command, outcome, resultHash);
         if (!outcome.hasException()) {
-            return List.of(first, exact(command, outcome));
+            return List.of(first, second);
         }
         int fields = Long.hashCode(ResultHash.ofFields(outcome.getException()));
-        return List.of(first, exact(command, outcome), new OutcomeHash(first.index, first.entry, FIELDS, fields));
+        return List.of(first, second, new OutcomeHash(first.index, first.entry, FIELDS, fields));
     }
 
     boolean threw() {
@@ -63,10 +70,14 @@ record OutcomeHash(long index, int entry, int form, int value) {
         boolean scalar = outcome.getCodec().equals("cbor") && (majorType & ~1) != CBOR_ARRAY;
         int hash = 0;
         for (int i = 0; i < value.size(); i++) {
-            int mixed = (value.byteAt(i) + 129) * 0x9E3779B1;
-            mixed = (mixed ^ (mixed >>> 15)) * 0x85EBCA6B;
-            hash = (scalar ? hash * 31 : hash) + (mixed ^ (mixed >>> 13));
+            hash = (scalar ? hash * 31 : hash) + MIXED[Byte.toUnsignedInt(value.byteAt(i))];
         }
         return hash + outcome.getResultChecksum();
+    }
+
+    private static int mix(byte value) {
+        int mixed = (value + 129) * 0x9E3779B1;
+        mixed = (mixed ^ (mixed >>> 15)) * 0x85EBCA6B;
+        return mixed ^ (mixed >>> 13);
     }
 }

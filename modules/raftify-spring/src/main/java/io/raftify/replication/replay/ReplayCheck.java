@@ -175,22 +175,22 @@ public final class ReplayCheck {
     }
 
     /** Whether a retry of the command that was just checked would get another answer than its caller, although the check has passed. */
-    boolean changesAnswer(CommittedCommand command, CommandOutcome outcome) {
+    boolean changesAnswer(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         OutcomeHash exact = outcomes.peek();
-        return exact != null && exact.index() == command.index() && !exact.equals(OutcomeHash.exact(command, outcome));
+        return exact != null && exact.index() == command.index() && !exact.equals(OutcomeHash.exact(command, outcome, resultHash));
     }
 
     /**
      * What a retry of the command that was just checked gets. If edited code has computed another outcome than the caller got, that is an
      * error. The record cannot restore the first outcome, because it has only hashes.
      */
-    CommandOutcome forRetries(CommittedCommand command, CommandOutcome outcome) {
+    CommandOutcome forRetries(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         boolean saysNothing = outcome.getCodec().equals(SKIPPED)
                 || (!outcome.hasException() && outcome.getValue().isEmpty());
         if (!codeChanged || saysNothing || recordedBy(command.index()) == 0) {
             return outcome;
         }
-        List<OutcomeHash> now = OutcomeHash.all(command, outcome);
+        List<OutcomeHash> now = OutcomeHash.all(command, outcome, resultHash);
         if (outcomes.stream().takeWhile(hash -> hash.index() == command.index()).allMatch(now::contains)) {
             return outcome;
         }

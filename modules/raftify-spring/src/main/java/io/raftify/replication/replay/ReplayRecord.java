@@ -188,14 +188,14 @@ public final class ReplayRecord implements AutoCloseable {
         }
     }
 
-    /** Buffers an outcome. */
-    public synchronized void add(CommittedCommand command, CommandOutcome outcome) {
+    /** Buffers an outcome, whose {@link io.raftify.replication.deploy.ResultHash} the caller has computed. */
+    public synchronized void add(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         if (batch.position() >= BATCH_BYTES) {
             // Only a record that has ended stays full.
             return;
         }
         forgetUnfinished();
-        OutcomeHash.all(command, outcome).forEach(hash -> Segment.put(hash, batch));
+        OutcomeHash.all(command, outcome, resultHash).forEach(hash -> Segment.put(hash, batch));
         lastIndex = command.index();
         if (batch.position() >= BATCH_BYTES) {
             flush();

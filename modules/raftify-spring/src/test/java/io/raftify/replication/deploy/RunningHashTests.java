@@ -61,18 +61,18 @@ class RunningHashTests {
     void memberWhoseResultVariesContinuesFromTheSeal() {
         RunningHash leader = new RunningHash();
         RunningHash follower = new RunningHash();
-        leader.add(1, result(1_000), true, 0);
-        follower.add(1, result(1_001), true, 0);
+        add(leader, 1, result(1_000));
+        add(follower, 1, result(1_001));
         assertThat(follower.total()).isNotEqualTo(leader.total());
 
         follower.correct(partsOf(follower), partsOf(leader));
         List.of(leader, follower).forEach(hash -> hash.exclude(List.of("pay".hashCode())));
-        leader.add(2, result(2_000), true, 0);
-        follower.add(2, result(2_002), true, 0);
+        add(leader, 2, result(2_000));
+        add(follower, 2, result(2_002));
         assertThat(follower.total()).isEqualTo(leader.total());
 
-        leader.add(3, result(3_000), true, 0);
-        follower.add(3, thrown("Refused", ""), true, 0);
+        add(leader, 3, result(3_000));
+        add(follower, 3, thrown("Refused", ""));
         assertThat(follower.total()).isNotEqualTo(leader.total());
     }
 
@@ -86,7 +86,7 @@ class RunningHashTests {
 
     private static long detailsOf(CommandOutcome outcome) {
         RunningHash hash = new RunningHash();
-        hash.add(1, outcome, true, 0);
+        add(hash, 1, outcome);
         return hash.parts().get(0).getDetails();
     }
 
@@ -108,7 +108,7 @@ class RunningHashTests {
 
     private static long hashOf(CommandOutcome outcome) {
         RunningHash hash = new RunningHash();
-        hash.add(1, outcome, true, 0);
+        add(hash, 1, outcome);
         return hash.total();
     }
 
@@ -125,5 +125,9 @@ class RunningHashTests {
                 .setCommand("pay")
                 .setException(BusinessException.newBuilder().setType(type).setMessage(message))
                 .build();
+    }
+
+    private static void add(RunningHash hash, long index, CommandOutcome outcome) {
+        hash.add(index, outcome, ResultHash.of(outcome), true, 0);
     }
 }

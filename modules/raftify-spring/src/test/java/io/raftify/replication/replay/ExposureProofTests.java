@@ -64,7 +64,7 @@ class ExposureProofTests {
         }
 
         Run applies(long command) {
-            record.add(command(command), CommandOutcome.getDefaultInstance());
+            record.add(command(command), CommandOutcome.getDefaultInstance(), 0);
             proof.settled(command);
             return this;
         }

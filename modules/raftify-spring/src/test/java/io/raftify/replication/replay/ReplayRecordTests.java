@@ -89,7 +89,7 @@ class ReplayRecordTests {
     private ReplayRecord write(int commands) throws IOException {
         try (ReplayRecord record = new ReplayRecord(directory, VERSION)) {
             for (int index = 1; index <= commands; index++) {
-                record.add(command(index), CommandOutcome.getDefaultInstance());
+                record.add(command(index), CommandOutcome.getDefaultInstance(), 0);
                 record.flushWithinBudget();
             }
             record.add(commands, Map.of("bean.field", new byte[16]));
