@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.SerializableString;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.io.IOContext;
+import tools.jackson.core.json.DupDetector;
 import tools.jackson.core.sym.ByteQuadsCanonicalizer;
 import tools.jackson.core.sym.PropertyNameMatcher;
 import tools.jackson.dataformat.cbor.CBORParser;
@@ -20,6 +22,9 @@ import tools.jackson.dataformat.cbor.CBORReadContext;
 /**
  * Reads the values and names that {@link AnyTextGenerator} writes. It decodes text of a definite length itself, because Jackson
  * rejects unpaired surrogates from version 3.3 on. Text in chunks never contains any.
+ *
+ * <p>The names of properties are {@linkplain PropertyNames shared}. Jackson reads the keys of a map with {@link #nextName()}, which
+ * creates each string, because the application would see their identity.
  */
 @NullMarked
 final class AnyTextParser extends CBORParser {
@@ -33,8 +38,8 @@ final class AnyTextParser extends CBORParser {
     /** Keeps the root context's count of values from overflowing. */
     private static final int MAX_RESTARTS = 1 << 16;
 
-    /** Replaces Jackson's detection of duplicates, from the first {@link #restart} on. */
-    private @Nullable NameSequences names;
+    /** Replaces Jackson's detection of duplicates; null if that is disabled. */
+    private final @Nullable SeenNames seen;
 
     AnyTextParser(
             ObjectReadContext reading,
@@ -47,14 +52,12 @@ final class AnyTextParser extends CBORParser {
             int start,
             int end) {
         super(reading, context, readFeatures, formatFeatures, noTable, in, buffer, start, end, in != null);
+        seen = StreamReadFeature.STRICT_DUPLICATE_DETECTION.enabledIn(readFeatures) ? new SeenNames() : null;
+        _streamReadContext = CBORReadContext.createRootContext(null);
     }
 
     /** Starts on another small value. The parser must have been created for an array, and be unused or {@link #canRestart}. */
     void restart(byte[] value) {
-        if (names == null) {
-            names = new NameSequences();
-            _streamReadContext = CBORReadContext.createRootContext(null);
-        }
         _inputBuffer = value;
         _inputPtr = 0;
         _inputEnd = value.length;
@@ -73,17 +76,28 @@ final class AnyTextParser extends CBORParser {
 
     @Override
     public @Nullable JsonToken nextToken() {
-        JsonToken token = isBeforeName() ? readName() : super.nextToken();
-        if (token == JsonToken.PROPERTY_NAME
-                && names != null
-                && !names.add(
-                        _streamReadContext.getNestingDepth(), _streamReadContext.getCurrentIndex(), currentName())) {
-            throw _constructReadException("A name occurs twice");
+        return next(/* sharesName= */ true);
+    }
+
+    private @Nullable JsonToken next(boolean sharesName) {
+        JsonToken token = isBeforeName() ? readName(sharesName) : super.nextToken();
+        if (token == JsonToken.PROPERTY_NAME && seen != null) {
+            String name = _streamReadContext.currentName();
+            if (!seen.add(_streamReadContext.getNestingDepth(), _streamReadContext.getCurrentIndex(), name)) {
+                rejectDuplicate(name);
+            }
         }
         return token;
     }
 
-    private JsonToken readName() {
+    /** Lets Jackson's detector throw, because its message appears in refusals. */
+    private void rejectDuplicate(String name) {
+        CBORReadContext detecting = CBORReadContext.createRootContext(DupDetector.rootDetector(this));
+        detecting.setCurrentName(name);
+        detecting.setCurrentName(name);
+    }
+
+    private JsonToken readName(boolean shared) {
         _tokenInputTotal = _currInputProcessed + _inputPtr;
         _numTypesValid = NR_UNKNOWN;
         _binaryValue = null;
@@ -92,14 +106,8 @@ final class AnyTextParser extends CBORParser {
         _streamReadContext.expectMoreValues();
         int length = readLength(readByte());
         _streamReadConstraints.validateNameLength(length);
-        String known = names == null || length > _inputEnd - _inputPtr
-                ? null
-                : names.find(
-                        _streamReadContext.getNestingDepth(),
-                        _streamReadContext.getCurrentIndex(),
-                        _inputBuffer,
-                        _inputPtr,
-                        length);
+        String known =
+                shared && length <= _inputEnd - _inputPtr ? PropertyNames.of(_inputBuffer, _inputPtr, length) : null;
         if (known != null) {
             _inputPtr += length;
         }
@@ -123,20 +131,19 @@ final class AnyTextParser extends CBORParser {
 
     @Override
     public @Nullable String nextName() {
-        return nextToken() == JsonToken.PROPERTY_NAME ? currentName() : null;
+        return next(/* sharesName= */ false) == JsonToken.PROPERTY_NAME ? currentName() : null;
     }
 
     @Override
     public boolean nextName(SerializableString expected) {
-        return expected.getValue().equals(nextName());
+        return nextToken() == JsonToken.PROPERTY_NAME && expected.getValue().equals(currentName());
     }
 
     /** The inherited method adds an unexpected name to the table of names, and fails because there is none. */
     @Override
     public int nextNameMatch(PropertyNameMatcher matcher) {
-        String name = nextName();
-        if (name != null) {
-            return matcher.matchName(name);
+        if (nextToken() == JsonToken.PROPERTY_NAME) {
+            return matcher.matchName(currentName());
         }
         return currentToken() == JsonToken.END_OBJECT
                 ? PropertyNameMatcher.MATCH_END_OBJECT

@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationConfig;
@@ -136,7 +137,8 @@ public final class KotlinValues extends ValueDeserializerModifier {
         private @Nullable Object[] readProperties(JsonParser in, DeserializationContext context) {
             @Nullable Object[] values = new Object[fields.size()];
             Arrays.fill(values, MISSING);
-            for (String name = in.nextName(); name != null; name = in.nextName()) {
+            while (in.nextToken() == JsonToken.PROPERTY_NAME) {
+                String name = in.currentName();
                 in.nextToken();
                 // The only property of a value class may have been renamed.
                 int place = wrapsScalar && values[0] == MISSING ? 0 : names.indexOf(name);

@@ -13,7 +13,7 @@ import tools.jackson.databind.ObjectReader;
 @NullMarked
 final class RepeatedReader {
 
-    /** Limits what an idle parser retains, and the cost of its {@link NameSequences}. */
+    /** Limits what an idle parser retains. A larger value takes more memory than its parser. */
     private static final int MAX_SMALL_BYTES = 1024;
 
     private final ObjectReader reader;

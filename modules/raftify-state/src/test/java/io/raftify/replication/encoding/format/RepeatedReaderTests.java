@@ -20,8 +20,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.exc.ValueInstantiationException;
+import tools.jackson.databind.module.SimpleModule;
 
 @NullMarked
 class RepeatedReaderTests {
@@ -109,12 +113,23 @@ class RepeatedReaderTests {
     }
 
     @Test
-    void reusesTheNamesOfThePreviousValue() {
-        RepeatedReader orders = new RepeatedReader(CBOR.reader(forClass(Order.class)));
-        byte[] bytes = encode(new Order(1, null, BigDecimal.TEN, List.of(), Map.of("name", new Line("a", 1))));
-        String first = ((Order) orders.read(bytes)).named().keySet().iterator().next();
-        assertThat(((Order) orders.read(bytes)).named().keySet().iterator().next())
-                .isSameAs(first);
+    void reusesItsParser() {
+        List<JsonParser> parsers = new ArrayList<>();
+        ValueDeserializer<Line> noting = new ValueDeserializer<>() {
+            @Override
+            public Line deserialize(JsonParser in, DeserializationContext context) {
+                parsers.add(in.skipChildren());
+                return new Line("a", 1);
+            }
+        };
+        RepeatedReader lines = new RepeatedReader(CBOR.mapper()
+                .rebuild()
+                .addModule(new SimpleModule().addDeserializer(Line.class, noting))
+                .build()
+                .readerFor(Line.class));
+        byte[] bytes = encode(new Line("a", 1));
+        assertThat(lines.read(bytes)).isEqualTo(lines.read(bytes));
+        assertThat(parsers.get(1)).isSameAs(parsers.get(0));
     }
 
     record Inner(int depth) {
