@@ -286,6 +286,8 @@ public final class CborFormat {
         return CBORMapper.builder(factory)
                 .addModule(ObjectReaders.module())
                 .addModule(module)
+                .addModule(Constructors.module())
+                .addModule(TimeWriters.module())
                 .addModule(Locales.storedForms())
                 .addModule(SealedValues.module())
                 .addModule(KotlinValues.module())
