@@ -14,6 +14,7 @@ import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.exact.ValueChecksum;
 import io.raftify.replication.encoding.exact.Waiver;
 import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.format.CborScalars;
 import io.raftify.replication.encoding.format.UnknownFields;
 import io.raftify.replication.graph.ValueGraphs;
 import io.raftify.replication.types.TypeFold;

@@ -9,6 +9,7 @@ import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
+import io.raftify.replication.encoding.format.CborScalars;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.stored.keys.KeyType;
@@ -211,6 +212,10 @@ final class RowFormat {
 
     /** Tags constants only if one would be lost, so that a row from a lower format level is converted to the same bytes. */
     byte[] encode(Object value, boolean mayTagConstants) {
+        byte[] scalar = CborScalars.write(valueType.toClass(), value);
+        if (scalar != null) {
+            return scalar;
+        }
         byte[] plain;
         try {
             plain = writer.writeValueAsBytes(value);
@@ -237,6 +242,10 @@ final class RowFormat {
     }
 
     Object decode(byte[] value) {
+        Object scalar = CborScalars.read(valueType.toClass(), value);
+        if (scalar != null) {
+            return scalar;
+        }
         try {
             Object read = values.apply(value);
             if (hasConstants) {

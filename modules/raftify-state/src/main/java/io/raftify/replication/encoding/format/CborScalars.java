@@ -1,4 +1,4 @@
-package io.raftify.replication.codec;
+package io.raftify.replication.encoding.format;
 
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the commonest values without a Jackson parser or generator, which cost more than the values. Every method returns null
  * for anything else, including malformed input, and Jackson then decides.
  */
-final class CborScalars {
+public final class CborScalars {
 
     // Major types of RFC 8949.
     private static final int UNSIGNED = 0;
@@ -31,7 +31,7 @@ final class CborScalars {
     }
 
     /** Arguments that are all {@code int}, {@code long}, {@code boolean} or ASCII text. */
-    static Object @Nullable [] readArray(List<Type> types, byte[] bytes) {
+    public static Object @Nullable [] readArray(List<Type> types, byte[] bytes) {
         CborScalars input = new CborScalars(bytes);
         if (input.argument(ARRAY) != types.size()) {
             return null;
@@ -47,14 +47,15 @@ final class CborScalars {
         return input.position == bytes.length ? values : null;
     }
 
-    static @Nullable Object read(Type type, byte[] bytes) {
+    /** One {@code int}, {@code long}, {@code boolean} or ASCII text. */
+    public static @Nullable Object read(Type type, byte[] bytes) {
         CborScalars input = new CborScalars(bytes);
         Object value = input.next(type);
         return input.position == bytes.length ? value : null;
     }
 
     /** A {@code boolean}, or an {@code int} or {@code long} in the range of an {@code int}. */
-    static byte @Nullable [] write(Type type, @Nullable Object value) {
+    public static byte @Nullable [] write(Type type, @Nullable Object value) {
         if (value instanceof Boolean flag && isBoolean(type)) {
             return new byte[] {flag ? TRUE : FALSE};
         }

@@ -1,8 +1,7 @@
-package io.raftify.replication.codec;
+package io.raftify.replication.encoding.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.format.CborFormat;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
