@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -81,6 +82,9 @@ public final class KotlinValues extends ValueDeserializerModifier {
         private final List<Field> fields;
         private final MissingProperties missing;
 
+        /** By the place of their field. Found at first use, because Jackson replaces them when it resolves the class. */
+        private final AtomicReferenceArray<@Nullable SettableBeanProperty> properties;
+
         Reader(BeanDeserializerBase bean) {
             super(bean);
             this.bean = bean;
@@ -90,6 +94,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
             this.fields = ClassModel.of(type).treeFields();
             this.names = fields.stream().map(ClassModel::storedName).toList();
             this.missing = new MissingProperties(type, fields, false);
+            this.properties = new AtomicReferenceArray<>(fields.size());
         }
 
         @Override
@@ -142,8 +147,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
                 in.nextToken();
                 // The only property of a value class may have been renamed.
                 int place = wrapsScalar && values[0] == MISSING ? 0 : names.indexOf(name);
-                SettableBeanProperty property =
-                        place < 0 ? null : bean.findProperty(PropertyName.construct(names.get(place)));
+                SettableBeanProperty property = place < 0 ? null : propertyAt(place);
                 if (property == null) {
                     context.handleUnknownProperty(in, this, type, name);
                     continue;
@@ -159,6 +163,15 @@ public final class KotlinValues extends ValueDeserializerModifier {
                 }
             }
             return values;
+        }
+
+        private @Nullable SettableBeanProperty propertyAt(int place) {
+            SettableBeanProperty property = properties.get(place);
+            if (property == null) {
+                property = bean.findProperty(PropertyName.construct(names.get(place)));
+                properties.set(place, property);
+            }
+            return property;
         }
 
         private @Nullable Object readRenamed(

@@ -1,5 +1,8 @@
 package io.raftify.replication.encoding.format;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +16,8 @@ final class PropertyNames {
 
     private static final int MAX_LENGTH = 64;
     private static final int SLOT_BITS = 12;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** Entries are immutable, so a race can only lose one. A name is in one of two adjacent slots. */
     private static final @Nullable Entry[] SLOTS = new Entry[1 << SLOT_BITS];
@@ -24,42 +29,49 @@ final class PropertyNames {
         if (length > MAX_LENGTH) {
             return null;
         }
-        long head = 0;
-        int hash = 0;
-        int bits = 0;
-        for (int i = start + length - 1; i >= start; i--) {
-            head = (head << Byte.SIZE) | bytes[i];
-            hash = hash * 31 + bytes[i];
-            bits |= bytes[i];
-        }
-        if (bits < 0) {
-            return null;
-        }
-        int slot = (hash * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);
+        long head = head(bytes, start, length);
+        long tail = length > Long.BYTES ? (long) LONGS.get(bytes, start + length - Long.BYTES) : 0;
+        int slot = (int) (((head * GOLDEN_RATIO + tail + length) * GOLDEN_RATIO) >>> (Long.SIZE - SLOT_BITS));
         Entry first = SLOTS[slot];
-        if (first != null && first.matches(head, bytes, start, length)) {
+        if (first != null && first.matches(head, tail, bytes, start, length)) {
             return first.name;
         }
         Entry second = SLOTS[slot ^ 1];
-        if (second != null && second.matches(head, bytes, start, length)) {
+        if (second != null && second.matches(head, tail, bytes, start, length)) {
             return second.name;
         }
         String name = new String(bytes, start, length, StandardCharsets.US_ASCII);
+        if (name.indexOf('\uFFFD') >= 0) {
+            return null;
+        }
         if (first != null) {
             SLOTS[slot ^ 1] = first;
         }
-        SLOTS[slot] = new Entry(head, name);
+        SLOTS[slot] = new Entry(head, tail, length, name);
         return name;
     }
 
-    /** A name with its first eight bytes, which are all that most names have. */
-    private record Entry(long head, String name) {
+    /** The first eight bytes, padded with zeros. */
+    private static long head(byte[] bytes, int start, int length) {
+        if (bytes.length - start >= Long.BYTES) {
+            long word = (long) LONGS.get(bytes, start);
+            return length >= Long.BYTES ? word : word & ((1L << (length * Byte.SIZE)) - 1);
+        }
+        long head = 0;
+        for (int i = start + length - 1; i >= start; i--) {
+            head = (head << Byte.SIZE) | Byte.toUnsignedInt(bytes[i]);
+        }
+        return head;
+    }
 
-        boolean matches(long otherHead, byte[] bytes, int start, int length) {
-            if (head != otherHead || name.length() != length) {
+    /** A name with its first and last eight bytes, which are all that most names have. */
+    private record Entry(long head, long tail, int length, String name) {
+
+        boolean matches(long otherHead, long otherTail, byte[] bytes, int start, int otherLength) {
+            if (head != otherHead || tail != otherTail || length != otherLength) {
                 return false;
             }
-            for (int i = Long.BYTES; i < length; i++) {
+            for (int i = Long.BYTES; i < length - Long.BYTES; i++) {
                 if (name.charAt(i) != bytes[start + i]) {
                     return false;
                 }

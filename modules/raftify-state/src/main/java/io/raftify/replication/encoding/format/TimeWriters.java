@@ -46,10 +46,9 @@ final class TimeWriters extends ValueSerializerModifier {
         }
 
         @Override
-        @SuppressWarnings("ReferenceEquality")
         public ValueSerializer<?> createContextual(SerializationContext context, @Nullable BeanProperty property) {
-            ValueSerializer<?> contextual = standard.createContextual(context, property);
-            return contextual == standard ? this : contextual;
+            // No property has a format of its own, because FieldsOnlyIntrospector reads none.
+            return new Writer(standard.createContextual(context, property));
         }
 
         @Override

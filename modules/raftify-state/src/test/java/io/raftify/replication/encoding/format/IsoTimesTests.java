@@ -73,6 +73,21 @@ class IsoTimesTests {
         }
     }
 
+    record Times(LocalDate date, Instant instant, List<LocalDateTime> local) {}
+
+    @Test
+    void writesTheTimesWithinAValueToo() {
+        for (LocalDateTime time : times()) {
+            Times value = new Times(time.toLocalDate(), time.toInstant(ZoneOffset.UTC), List.of(time));
+            assertThat(CBOR.writer(forClass(Times.class)).writeValueAsBytes(value))
+                    .isEqualTo(JACKSON.writeValueAsBytes(value));
+        }
+        for (Class<?> type : List.of(Instant.class, LocalDateTime.class)) {
+            Object serializer = CBOR.mapper()._serializationContext().findContentValueSerializer(type, null);
+            assertThat(serializer.getClass().getEnclosingClass()).isEqualTo(TimeWriters.class);
+        }
+    }
+
     @Test
     void handlesExactlyTheYearsOfFourDigits() {
         for (LocalDateTime time : times()) {

@@ -39,12 +39,13 @@ class PropertyNamesTests {
         IntStream.range(0, 4).parallel().forEach(thread -> {
             Random random = new Random(seed + thread);
             for (int i = 0; i < 20_000; i++) {
-                // "Aa" and "BB" have the same hash.
+                // Names that differ only between their first and last eight bytes compete for a slot.
                 StringBuilder name = new StringBuilder(random.nextBoolean() ? "" : "prefixed");
                 random.ints(random.nextInt(7), 0, 5)
                         .forEach(part ->
                                 name.append(List.of("Aa", "BB", "\0", "aA", "x").get(part)));
-                byte[] bytes = ("é" + name + "é").getBytes(StandardCharsets.UTF_8);
+                name.append(random.nextBoolean() ? "" : "suffixed");
+                byte[] bytes = ("é" + name + "é".repeat(random.nextInt(5))).getBytes(StandardCharsets.UTF_8);
                 assertThat(PropertyNames.of(bytes, 2, name.length())).isEqualTo(name.toString());
             }
         });
