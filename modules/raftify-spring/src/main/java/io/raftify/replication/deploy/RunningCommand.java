@@ -126,7 +126,8 @@ public final class RunningCommand {
      * @param recorded whether the deciding build's replay record has the same outcome
      */
     public void end(CommandOutcome outcome, long resultHash, int events, boolean recorded) {
-        shell.reader.ran(outcome, resultHash, events, recorded || shell.company().alone());
+        shell.reader.ran(
+                outcome, resultHash, events, recorded || shell.company().alone());
         if (isOfOtherBuild() && !recorded && (outcome.hasException() || shell.hash.varies(outcome.getCommand()))) {
             shell.retried.computed(outcome);
         }

@@ -26,7 +26,8 @@ record OutcomeHash(long index, int entry, int form, int value) {
     private static final int CBOR_ARRAY = 4;
 
     /** What each byte adds to a hash. */
-    private static final int[] MIXED = IntStream.range(0, 256).map(each -> mix((byte) each)).toArray();
+    private static final int[] MIXED =
+            IntStream.range(0, 256).map(each -> mix((byte) each)).toArray();
 
     static OutcomeHash of(CommittedCommand command, CommandOutcome outcome) {
         int entry = command.id().hashCode();
@@ -42,9 +43,7 @@ record OutcomeHash(long index, int entry, int form, int value) {
      * @param resultHash the outcome's {@link ResultHash}
      */
     static OutcomeHash exact(CommittedCommand command, CommandOutcome outcome, long resultHash) {
-        int value = outcome.hasException()
-                ? outcome.getException().getType().hashCode()
-                : Long.hashCode(resultHash);
+        int value = outcome.hasException() ? outcome.getException().getType().hashCode() : Long.hashCode(resultHash);
         return new OutcomeHash(command.index(), command.id().hashCode(), EXACT, value);
     }
 

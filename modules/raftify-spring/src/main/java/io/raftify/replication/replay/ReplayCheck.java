@@ -177,7 +177,9 @@ public final class ReplayCheck {
     /** Whether a retry of the command that was just checked would get another answer than its caller, although the check has passed. */
     boolean changesAnswer(CommittedCommand command, CommandOutcome outcome, long resultHash) {
         OutcomeHash exact = outcomes.peek();
-        return exact != null && exact.index() == command.index() && !exact.equals(OutcomeHash.exact(command, outcome, resultHash));
+        return exact != null
+                && exact.index() == command.index()
+                && !exact.equals(OutcomeHash.exact(command, outcome, resultHash));
     }
 
     /**

@@ -24,7 +24,8 @@ import tools.jackson.dataformat.cbor.CBORMapper;
 class TreeHashTests {
 
     /** Has the generator of raftify, but writes each object by its own class. */
-    private static final CBORMapper CBOR = CBORMapper.builder(new CborFormat().mapper().tokenStreamFactory()).build();
+    private static final CBORMapper CBOR =
+            CBORMapper.builder(new CborFormat().mapper().tokenStreamFactory()).build();
 
     private static final List<String> PLAIN_NAMES = List.of("", "a", "b", "quantity", "n".repeat(30));
     private static final List<String> TEXTS = List.of("", "a", "\0a", "é", "€😀", "x".repeat(300));

@@ -55,7 +55,8 @@ class PropertyNamesTests {
     void cachesOnlyShortAsciiNames() {
         assertThat(PropertyNames.of(new byte[64], 0, 64)).hasSize(64);
         assertThat(PropertyNames.of(new byte[65], 0, 65)).isNull();
-        assertThat(PropertyNames.of("aé".getBytes(StandardCharsets.UTF_8), 0, 3)).isNull();
+        assertThat(PropertyNames.of("aé".getBytes(StandardCharsets.UTF_8), 0, 3))
+                .isNull();
     }
 
     record Prices(Map<String, Integer> plain, SortedMap<String, Integer> sorted) {}
@@ -77,7 +78,9 @@ class PropertyNamesTests {
         for (CborFormat format : List.of(CBOR, CBOR.forState(), CBOR.inWrittenOrder())) {
             ObjectReader reader = format.reader(forClass(Prices.class));
             Prices read = reader.readValue(bytes);
-            assertThat(List.of(read.plain().keySet().iterator().next(), read.sorted().firstKey()))
+            assertThat(List.of(
+                            read.plain().keySet().iterator().next(),
+                            read.sorted().firstKey()))
                     .allSatisfy(key -> assertThat(key).isEqualTo("plain").isNotSameAs(firstName(bytes)));
         }
     }
