@@ -43,6 +43,19 @@ final class Keys {
         return table;
     }
 
+    /**
+     * The first eight bytes after the table's prefix, padded with zeros. If those of two keys of one table differ, they have the order of
+     * the keys, as unsigned numbers.
+     */
+    static long abbreviate(byte[] key) {
+        int from = 1 + key[0];
+        long abbreviation = 0;
+        for (int at = from; at < from + Long.BYTES; at++) {
+            abbreviation = (abbreviation << Byte.SIZE) | (at < key.length ? Byte.toUnsignedLong(key[at]) : 0);
+        }
+        return abbreviation;
+    }
+
     /** Keys are cut off one byte after the maximum length, which keeps their order relative to all stored keys. */
     static byte[] join(byte[] prefix, byte[] key) {
         byte[] joined = Arrays.copyOf(prefix, prefix.length + Math.min(key.length, StateTable.MAX_KEY_BYTES + 1));

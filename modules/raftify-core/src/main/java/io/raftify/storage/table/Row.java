@@ -11,7 +11,7 @@ record Row(byte[] key, byte[] value) {
 
     static final int HEADER_BYTES = Character.BYTES + Integer.BYTES;
 
-    /** A tree node and two array headers. */
+    /** The row's share of a tree node, and two array headers. */
     private static final int HEAP_OVERHEAD = 80;
 
     boolean isDeleted() {

@@ -1,51 +1,33 @@
 package io.raftify.storage.table;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted rows in the heap that can be copied in constant time. It is a treap whose copies share their nodes: a change replaces the
- * shared nodes on its path, so other threads can read a copy without a lock.
+ * Sorted rows of one table in the heap, which can be copied in constant time. It is a B+ tree whose copies share their nodes: a change
+ * replaces the shared nodes on its path, so other threads can read a copy without a lock.
  *
- * <p>No operation is recursive, because a command may call it with little stack left.
+ * <p>No operation is recursive, because a command may call it with little stack left. A change therefore splits or refills each node
+ * before it descends into it.
  */
-@SuppressWarnings("ReferenceEquality")
 final class RowTree {
-
-    private static final class Node {
-        final byte[] key;
-        final int priority;
-        final Object owner;
-        byte[] value;
-
-        @Nullable Node left;
-
-        @Nullable Node right;
-
-        Node(byte[] key, byte[] value, int priority, Object owner) {
-            this.key = key;
-            this.value = value;
-            this.priority = priority;
-            this.owner = owner;
-        }
-    }
 
     /** Marks the nodes that no copy shares. The ancestors of such a node have it too. */
     private Object owner = new Object();
 
-    /** Not a row. The root is its left child. */
-    private final Node head = new Node(Keys.MAX, Row.DELETED, 0, owner);
+    private RowNode root = RowNode.EMPTY;
+
+    /** The number of levels above the leaves. */
+    private int height;
 
     private int size;
 
     /** Several threads may copy a tree while it does not change. */
     RowTree copy() {
         RowTree copy = new RowTree();
-        copy.head.left = head.left;
+        copy.root = root;
+        copy.height = height;
         copy.size = size;
         owner = new Object();
         return copy;
@@ -56,150 +38,123 @@ final class RowTree {
     }
 
     byte @Nullable [] get(byte[] key) {
-        Node node = find(key);
-        return node == null ? null : node.value;
-    }
-
-    private @Nullable Node find(byte[] key) {
-        Node node = head.left;
-        for (int order; node != null && (order = Arrays.compareUnsigned(key, node.key)) != 0; ) {
-            node = order < 0 ? node.left : node.right;
+        long abbreviation = Keys.abbreviate(key);
+        RowNode node = root;
+        for (int level = height; level > 0; level--) {
+            node = node.child(node.childFor(key, abbreviation));
         }
-        return node;
+        int slot = node.find(key, abbreviation);
+        return slot < 0 ? null : node.value(slot);
     }
 
     /** Returns the previous value. */
     byte @Nullable [] put(byte[] key, byte[] value) {
-        Node found = find(key);
-        if (found == null) {
-            insert(new Node(key, value, ThreadLocalRandom.current().nextInt(), owner));
-            return null;
+        if (root.isFull()) {
+            root = RowNode.above(root, owner);
+            height++;
         }
-        byte[] before = found.value;
-        (found.owner == owner ? found : link(ownParent(key), key, own(found))).value = value;
-        return before;
-    }
-
-    private void insert(Node added) {
-        Node parent = head;
-        Node rest = head.left;
-        while (rest != null && rest.priority > added.priority) {
-            parent = link(parent, added.key, own(rest));
-            rest = child(parent, added.key);
-        }
-        link(parent, added.key, added);
-        // Splits the subtree that it displaces into its two children.
-        Node lower = added;
-        Node higher = added;
-        while (rest != null) {
-            Node node = own(rest);
-            if (Keys.isBelow(node.key, added.key)) {
-                lower = link(lower, node.key, node);
-                rest = node.right;
-                node.right = null;
-            } else {
-                higher = link(higher, node.key, node);
-                rest = node.left;
-                node.left = null;
+        long abbreviation = Keys.abbreviate(key);
+        root = root.ownedBy(owner);
+        RowNode node = root;
+        for (int level = height; level > 0; level--) {
+            int slot = node.childFor(key, abbreviation);
+            if (node.child(slot).isFull()) {
+                node.splitChild(slot);
+                slot = node.childFor(key, abbreviation);
             }
+            node = node.ownChild(slot);
         }
+        int slot = node.find(key, abbreviation);
+        if (slot >= 0) {
+            return node.replace(slot, value);
+        }
+        node.insert(~slot, key, abbreviation, value);
         size++;
+        return null;
     }
 
     /** Returns the previous value. */
     byte @Nullable [] remove(byte[] key) {
-        Node found = find(key);
-        if (found == null) {
+        byte[] before = get(key);
+        if (before == null) {
             return null;
         }
-        Node parent = ownParent(key);
-        Node lower = found.left;
-        Node higher = found.right;
-        while (lower != null && higher != null) {
-            if (lower.priority > higher.priority) {
-                parent = link(parent, key, own(lower));
-                lower = parent.right;
-            } else {
-                parent = link(parent, key, own(higher));
-                higher = parent.left;
+        long abbreviation = Keys.abbreviate(key);
+        root = root.ownedBy(owner);
+        RowNode node = root;
+        for (int level = height; level > 0; level--) {
+            int slot = node.childFor(key, abbreviation);
+            if (node.child(slot).isSparse()) {
+                node.refillChild(slot);
+                slot = node.childFor(key, abbreviation);
             }
+            node = node.ownChild(slot);
         }
-        setChild(parent, key, lower != null ? lower : higher);
+        node.remove(node.find(key, abbreviation));
         size--;
-        return found.value;
-    }
-
-    /** Replaces the shared nodes above an existing key. */
-    private Node ownParent(byte[] key) {
-        Node parent = head;
-        for (Node node = head.left; node != null && !Arrays.equals(key, node.key); node = child(parent, key)) {
-            parent = link(parent, key, own(node));
+        if (height > 0 && root.size() == 1) {
+            root = root.child(0);
+            height--;
         }
-        return parent;
-    }
-
-    private Node own(Node node) {
-        if (node.owner == owner) {
-            return node;
-        }
-        Node copy = new Node(node.key, node.value, node.priority, owner);
-        copy.left = node.left;
-        copy.right = node.right;
-        return copy;
-    }
-
-    private static @Nullable Node child(Node parent, byte[] towards) {
-        return Keys.isBelow(towards, parent.key) ? parent.left : parent.right;
-    }
-
-    private static Node link(Node parent, byte[] towards, Node child) {
-        setChild(parent, towards, child);
-        return child;
-    }
-
-    private static void setChild(Node parent, byte[] towards, @Nullable Node child) {
-        if (Keys.isBelow(towards, parent.key)) {
-            parent.left = child;
-        } else {
-            parent.right = child;
-        }
+        return before;
     }
 
     Rows rows() {
         return rows(Keys.MIN, false);
     }
 
-    /** The rows from a key on, including that key. The tree must not change while they are read. */
+    /** The rows from a key on, including that key, which may be outside the table. The tree must not change while they are read. */
     Rows rows(byte[] start, boolean descending) {
-        Deque<Node> ahead = new ArrayDeque<>();
-        for (Node node = head.left; node != null; ) {
-            boolean included = !(descending ? Keys.isBelow(start, node.key) : Keys.isBelow(node.key, start));
-            if (included) {
-                ahead.push(node);
-            }
-            node = included == descending ? node.right : node.left;
-        }
-        return new Rows(() -> {
-            Node next = ahead.poll();
-            if (next == null) {
-                return null;
-            }
-            for (Node node = descending ? next.left : next.right;
-                    node != null;
-                    node = descending ? node.right : node.left) {
-                ahead.push(node);
-            }
-            return new Row(next.key, next.value);
-        });
+        return size == 0 ? Rows.none() : new Rows(new Cursor(root, height, start, descending));
     }
 
     void forEach(BiConsumer<byte[], byte[]> action) {
-        Deque<Node> unvisited = new ArrayDeque<>();
-        for (Node node = head.left; node != null; node = node.left != null ? node.left : unvisited.poll()) {
-            action.accept(node.key, node.value);
-            if (node.right != null) {
-                unvisited.push(node.right);
+        Cursor cursor = new Cursor(root, height, Keys.MIN, false);
+        for (Row row = cursor.next(); row != null; row = cursor.next()) {
+            action.accept(row.key(), row.value());
+        }
+    }
+
+    private static final class Cursor implements Rows.Source {
+
+        /** From the leaf up to the root. */
+        private final RowNode[] path;
+
+        /** The position in each node of the path. That in the leaf is the next row, and may be outside the leaf. */
+        private final int[] slots;
+
+        private final int step;
+
+        Cursor(RowNode root, int height, byte[] start, boolean descending) {
+            this.path = new RowNode[height + 1];
+            this.slots = new int[height + 1];
+            this.step = descending ? -1 : 1;
+            Arrays.fill(path, root);
+            for (int level = height; level > 0; level--) {
+                slots[level] = path[level].childForAnyKey(start);
+                path[level - 1] = path[level].child(slots[level]);
             }
+            int slot = path[0].findAnyKey(start);
+            slots[0] = slot >= 0 ? slot : descending ? ~slot - 1 : ~slot;
+        }
+
+        @Override
+        public @Nullable Row next() {
+            int level = 0;
+            while (slots[level] < 0 || slots[level] >= path[level].size()) {
+                if (++level == path.length) {
+                    return null;
+                }
+                slots[level] += step;
+            }
+            for (; level > 0; level--) {
+                RowNode child = path[level].child(slots[level]);
+                path[level - 1] = child;
+                slots[level - 1] = step > 0 ? 0 : child.size() - 1;
+            }
+            Row row = new Row(path[0].key(slots[0]), path[0].value(slots[0]));
+            slots[0] += step;
+            return row;
         }
     }
 }
