@@ -32,8 +32,16 @@ final class Block {
     private final byte[] encoded;
     private final ByteBuffer bytes;
 
+    /** The offset of each row and then the end; null unless the block is {@link #indexed}. */
+    private final int @Nullable [] offsets;
+
     private Block(byte[] encoded) {
+        this(encoded, null);
+    }
+
+    private Block(byte[] encoded, int @Nullable [] offsets) {
         this.encoded = encoded;
+        this.offsets = offsets;
         this.bytes = ByteBuffer.wrap(encoded);
     }
 
@@ -73,9 +81,7 @@ final class Block {
             throw new DamagedTablesException(path, "it belongs to another member or snapshot");
         }
         byte[] high = found.getKey();
-        if (!Arrays.equals(value, block.highAt(), block.start(), high, 0, high.length)
-                || Keys.isBelow(high, key)
-                || Arrays.compareUnsigned(value, HEADER_BYTES, block.highAt(), key, 0, key.length) >= 0) {
+        if (!Arrays.equals(value, block.highAt(), block.start(), high, 0, high.length) || !block.covers(key)) {
             throw new DamagedTablesException(path, "a block is missing or misplaced");
         }
         return block;
@@ -127,6 +133,31 @@ final class Block {
         return Arrays.copyOfRange(encoded(), highAt(), start());
     }
 
+    boolean covers(byte[] key) {
+        return Arrays.compareUnsigned(encoded, HEADER_BYTES, highAt(), key, 0, key.length) < 0
+                && Arrays.compareUnsigned(encoded, highAt(), start(), key, 0, key.length) >= 0;
+    }
+
+    /** The same block, which finds its rows by a binary search. That pays only if it is searched repeatedly. */
+    Block indexed() {
+        int end = end();
+        int rows = 0;
+        for (int at = start(); at < end; at = Row.after(bytes, at)) {
+            rows++;
+        }
+        int[] found = new int[rows + 1];
+        found[0] = start();
+        for (int row = 0; row < rows; row++) {
+            found[row + 1] = Row.after(bytes, found[row]);
+        }
+        return new Block(encoded, found);
+    }
+
+    /** The size of its arrays. */
+    long heapBytes() {
+        return encoded.length + (offsets == null ? 0 : (long) Integer.BYTES * offsets.length);
+    }
+
     /** The offset of the first row. */
     int start() {
         return highAt() + bytes.getChar(HIGH_LENGTH_AT);
@@ -146,6 +177,24 @@ final class Block {
         return at;
     }
 
+    /** The offset of the first row whose key is not below the given one. */
+    private int seek(byte[] key) {
+        if (offsets == null) {
+            return seek(key, start());
+        }
+        int low = 0;
+        int high = offsets.length - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (compare(offsets[middle], key) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return offsets[low];
+    }
+
     /** Advances the offset past its row if that has the key. */
     int skip(byte[] key, int at) {
         return at < end() && compare(at, key) == 0 ? Row.after(bytes, at) : at;
@@ -157,14 +206,14 @@ final class Block {
     }
 
     byte @Nullable [] get(byte[] key) {
-        int at = seek(key, start());
+        int at = seek(key);
         return skip(key, at) == at ? null : Row.valueAt(bytes, at);
     }
 
     /** As {@link #rows} in ascending order, but decodes only the rows that are read. */
     Iterator<Row> ascending(byte[] from) {
         return new Iterator<>() {
-            private int at = seek(from, start());
+            private int at = seek(from);
 
             @Override
             public boolean hasNext() {
@@ -182,7 +231,7 @@ final class Block {
 
     /** The rows from a key onwards, inclusive. */
     List<Row> rows(byte[] from, boolean descending) {
-        int found = seek(from, start());
+        int found = seek(from);
         int end = descending ? skip(from, found) : end();
         List<Row> rows = new ArrayList<>();
         for (int at = descending ? start() : found; at < end; at = Row.after(bytes, at)) {

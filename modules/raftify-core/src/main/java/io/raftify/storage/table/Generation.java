@@ -28,7 +28,7 @@ final class Generation implements AutoCloseable {
     private final long id;
     private final Path path;
     private final BlockFile file;
-    private final LastLargeBlock large = new LastLargeBlock();
+    private final BlockCache cache = new BlockCache(this::covering);
     private final List<PinnedView> views = new CopyOnWriteArrayList<>();
 
     /** Fair, so that a long merge lets others in between its transactions. */
@@ -98,12 +98,18 @@ final class Generation implements AutoCloseable {
         return file.space();
     }
 
-    /** A reader without a view may outlast the file, and then continues with the successor. */
+    /**
+     * Like {@link #covering}, from the cache if possible. It is not for merges, copies and checks, which must notice damage to the file:
+     * LMDB trusts the header of a page that it frees, and only a read checks that.
+     */
+    Block lookUp(byte[] key) throws IOException {
+        return cache.covering(key, header.sequence());
+    }
+
+    /** Reads and verifies a block. A reader without a view may outlast the file, and then continues with the successor. */
     Block covering(byte[] key) throws IOException {
         try {
-            FileHeader version = header;
-            Block known = large.covering(key, version);
-            return known != null ? known : large.keep(Block.read(file, path, id, key), version);
+            return Block.read(file, path, id, key);
         } catch (IOException failed) {
             Generation next = successor;
             if (!spent || next == null) {
@@ -224,6 +230,7 @@ final class Generation implements AutoCloseable {
     /** Only within a step of a compaction. */
     void handOverTo(Generation copy) {
         successor = copy;
+        cache.close();
     }
 
     private static long difference(BlockRewrite rewrite, ToLongFunction<Block> measure) {
@@ -303,6 +310,7 @@ final class Generation implements AutoCloseable {
 
     @Override
     public void close() {
+        cache.close();
         file.close();
         views.forEach(PinnedView::close);
     }

@@ -87,15 +87,19 @@ final class PinnedView implements AutoCloseable {
         return fixed;
     }
 
-    /** Thread-safe. */
-    Block covering(byte[] key) throws IOException {
+    /** See {@link Generation#lookUp}. Thread-safe. */
+    Block lookUp(byte[] key) throws IOException {
+        return ofVersion(key, generation::lookUp);
+    }
+
+    private Block ofVersion(byte[] key, BlockScan.Blocks latest) throws IOException {
         long sequence = version().sequence();
         IOException ended = failure;
         if (ended != null) {
             // The version may have been fixed only after the view had ended.
             throw changed(ended);
         }
-        Block block = generation.covering(key);
+        Block block = latest.covering(key);
         return block.sequence() > sequence ? preserved(key) : block;
     }
 
@@ -105,7 +109,7 @@ final class PinnedView implements AutoCloseable {
             throw new IOException("The snapshot was replaced before its tables were read. Try again.");
         }
         position = key;
-        Block block = covering(key);
+        Block block = ofVersion(key, generation::covering);
         sum += block.checksum();
         if (Arrays.equals(block.high(), Keys.MAX)) {
             close();

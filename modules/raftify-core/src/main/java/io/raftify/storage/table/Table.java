@@ -102,7 +102,7 @@ final class Table implements StateTable {
     }
 
     private Block covering(byte[] key) throws IOException {
-        return set.generation().covering(key);
+        return set.generation().lookUp(key);
     }
 
     @Override

@@ -87,7 +87,7 @@ final class TablesView implements StateTablesView {
     }
 
     private Block covering(byte[] key) throws IOException {
-        return Objects.requireNonNull(blocks).covering(key);
+        return Objects.requireNonNull(blocks).lookUp(key);
     }
 
     /** Any failure but damage concerns this view alone. */

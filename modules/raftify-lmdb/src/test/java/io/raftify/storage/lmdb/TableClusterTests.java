@@ -276,8 +276,11 @@ class TableClusterTests {
 
         until(() -> nodes.get(follower).status().caughtUp());
         TableDamageTests.flipInEveryBlock(blockFile(follower));
-        increment(1, 500);
-        until(() -> Files.exists(root.resolve(follower + "/repair/2/tables")));
+        // If the follower has cached every block that a command reads, only its next merge notices the damage.
+        until(() -> {
+            increment(1, 500);
+            return Files.exists(root.resolve(follower + "/repair/2/tables"));
+        });
         assertAgreement();
     }
 

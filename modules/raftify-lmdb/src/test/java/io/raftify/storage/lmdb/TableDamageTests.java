@@ -87,6 +87,17 @@ class TableDamageTests {
     }
 
     @Test
+    void damageBelowCachedBlocksChangesNoAnswerAndStopsTheNextMerge() throws IOException {
+        member.assertFilled(ROWS, 1);
+        member.assertFilled(ROWS, 1);
+        flipInEveryBlock(file);
+
+        assertThat(member.table("t").get(key(5))).isEqualTo(value(5, 1));
+        member.table("t").put(key(5), value(5, 2));
+        assertThatThrownBy(member.tables::flush).isInstanceOf(DamagedTablesException.class);
+    }
+
+    @Test
     void randomDamageToTheBlockFileNeverChangesAnAnswer() throws IOException {
         Random random = TableFixture.seeded();
         // Long keys give the tree a second level.

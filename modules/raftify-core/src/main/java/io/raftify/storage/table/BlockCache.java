@@ -1,0 +1,178 @@
+package io.raftify.storage.table;
+
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verified blocks of one {@link Generation} that lookups have needed repeatedly. All tables of a member share it.
+ *
+ * <p>An outdated block still matches its checksum, so a block is valid only for the transaction that was the last one before it was read.
+ * Each transaction therefore empties the cache. Thread-safe, and finding a block takes no lock.
+ */
+final class BlockCache {
+
+    private static final long MAX_BYTES =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+    /** A block that is larger than this part of the cache would evict too many others. */
+    private static final int LARGEST_SHARE = 16;
+
+    /** The objects around one block. */
+    private static final int HEAP_OVERHEAD = 256;
+
+    /** About as many as the largest cache has blocks. */
+    private static final int RECENT_READS = 4_096;
+
+    /** More than the lookups of one key in one command, which say nothing about later ones. */
+    private static final int REUSES_TO_ADD = 3;
+
+    private static final long CLOSED = Long.MAX_VALUE;
+
+    private final long maxBytes;
+    private final BlockScan.Blocks file;
+    private final AtomicReference<Version> current = new AtomicReference<>(new Version(0));
+
+    /**
+     * The checksums of blocks that were read lately. One read adds no block, so neither a scan nor random reads of a large table
+     * evict the blocks in use. Threads may overwrite each other here, which only delays that.
+     */
+    private final int[] recentReads = new int[RECENT_READS];
+
+    BlockCache(BlockScan.Blocks file) {
+        this(file, MAX_BYTES);
+    }
+
+    BlockCache(BlockScan.Blocks file, long maxBytes) {
+        this.file = file;
+        this.maxBytes = maxBytes;
+    }
+
+    /** @param sequence of the file's last transaction, as it was before this call */
+    Block covering(byte[] key, long sequence) throws IOException {
+        Version version = current.get();
+        if (version.sequence < sequence) {
+            version = current.updateAndGet(known -> known.sequence < sequence ? new Version(sequence) : known);
+        }
+        if (version.sequence != sequence) {
+            return file.covering(key);
+        }
+        Block cached = version.find(key);
+        return cached != null ? cached : read(key, version);
+    }
+
+    private Block read(byte[] key, Version version) throws IOException {
+        LastRead last = version.last;
+        Block block = last.get();
+        boolean inDemand;
+        if (block != null && block.covers(key)) {
+            inDemand = ++last.reuses == REUSES_TO_ADD;
+        } else {
+            block = file.covering(key);
+            version.last = new LastRead(block);
+            inDemand = isReadAgain(block);
+        }
+        if (inDemand && block.encoded().length <= maxBytes / LARGEST_SHARE) {
+            version.add(new Entry(block.indexed()));
+        }
+        return block;
+    }
+
+    private boolean isReadAgain(Block block) {
+        int slot = Math.floorMod(block.checksum(), RECENT_READS);
+        boolean again = recentReads[slot] == block.checksum();
+        recentReads[slot] = block.checksum();
+        return again;
+    }
+
+    /** Releases the blocks. Later lookups read the file. */
+    void close() {
+        current.set(new Version(CLOSED));
+    }
+
+    /**
+     * The block that was read last, whatever its size. A command often looks a key up twice, and the block of a large row covers all absent
+     * keys around that row.
+     */
+    private static final class LastRead extends WeakReference<@Nullable Block> {
+
+        /** Only a hint, so threads may lose an update. */
+        int reuses;
+
+        LastRead(@Nullable Block block) {
+            super(block);
+        }
+    }
+
+    private static final class Entry {
+        final Block block;
+        final byte[] high;
+        final long bytes;
+
+        /** Whether a lookup has found it since the last attempt to evict it. */
+        volatile boolean used;
+
+        Entry(Block block) {
+            this.block = block;
+            this.high = block.high();
+            this.bytes = HEAP_OVERHEAD + block.heapBytes() + high.length;
+        }
+    }
+
+    /** The blocks that were read after one transaction. */
+    private final class Version {
+
+        final long sequence;
+
+        volatile LastRead last = new LastRead(null);
+
+        private final NavigableMap<byte[], Entry> byHigh = new ConcurrentSkipListMap<>(Keys.ORDER);
+
+        /** Guarded by this, like {@link #bytes}. */
+        private final Queue<Entry> evictionOrder = new ArrayDeque<>();
+
+        private long bytes;
+
+        Version(long sequence) {
+            this.sequence = sequence;
+        }
+
+        @Nullable Block find(byte[] key) {
+            Map.Entry<byte[], Entry> next = byHigh.ceilingEntry(key);
+            if (next == null || !next.getValue().block.covers(key)) {
+                return null;
+            }
+            Entry found = next.getValue();
+            if (!found.used) {
+                found.used = true;
+            }
+            return found.block;
+        }
+
+        synchronized void add(Entry added) {
+            if (byHigh.putIfAbsent(added.high, added) != null) {
+                return;
+            }
+            evictionOrder.add(added);
+            bytes += added.bytes;
+            // Limited, because readers may mark entries as fast as this passes them.
+            int reprieves = evictionOrder.size();
+            while (bytes > maxBytes) {
+                Entry oldest = evictionOrder.remove();
+                if (oldest.used && reprieves-- > 0) {
+                    oldest.used = false;
+                    evictionOrder.add(oldest);
+                } else {
+                    byHigh.remove(oldest.high);
+                    bytes -= oldest.bytes;
+                }
+            }
+        }
+    }
+}

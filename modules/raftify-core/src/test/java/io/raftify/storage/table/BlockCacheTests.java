@@ -1,0 +1,163 @@
+package io.raftify.storage.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class BlockCacheTests {
+
+    private static final int BLOCK_BYTES = 4_096;
+    private static final int CACHE_BYTES = 32 * BLOCK_BYTES;
+
+    /** Block n covers the keys above n times this, up to the next multiple. It has a row for every third of them. */
+    private static final int KEYS_PER_BLOCK = 300;
+
+    private final BlockCache cache = new BlockCache(this::read, CACHE_BYTES);
+
+    /** Keeps the collector from taking the block that the cache refers to weakly. */
+    private final List<Block> reads = new ArrayList<>();
+
+    private long fileSequence = 1;
+    private Runnable afterRead = () -> {};
+
+    private Block read(byte[] key) {
+        int low = (ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK * KEYS_PER_BLOCK;
+        RowBuffer rows = new RowBuffer();
+        for (int row = low + 2; row < low + KEYS_PER_BLOCK; row += 3) {
+            rows.add(new Row(key(row), key(-row)));
+        }
+        Block block = new Block.Encoder(1, fileSequence, BLOCK_BYTES)
+                .encode(key(low), key(low + KEYS_PER_BLOCK), rows.bytes().flip());
+        reads.add(block);
+        afterRead.run();
+        return block;
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+
+    /** Returns how many of the blocks were read from the file. */
+    private int lookUp(int from, int to) throws IOException {
+        int before = reads.size();
+        for (int block = from; block < to; block++) {
+            assertThat(cache.covering(key(block * KEYS_PER_BLOCK + 1), fileSequence)
+                            .sequence())
+                    .isEqualTo(fileSequence);
+        }
+        return reads.size() - before;
+    }
+
+    @Test
+    void blocksAreReadTwiceAndThenNoMore() throws IOException {
+        assertThat(List.of(lookUp(0, 10), lookUp(0, 10), lookUp(0, 10))).containsExactly(10, 10, 0);
+    }
+
+    @Test
+    void theLastBlockIsNotReadAgain() throws IOException {
+        assertThat(List.of(lookUp(0, 1), lookUp(0, 1))).containsExactly(1, 0);
+    }
+
+    @Test
+    void theLastBlockStaysOnlyIfItIsUsedAgainAndAgain() throws IOException {
+        for (int use = 0; use < 4; use++) {
+            lookUp(0, 1);
+        }
+        lookUp(1, 2);
+        lookUp(1, 2);
+        lookUp(2, 3);
+
+        assertThat(List.of(lookUp(0, 1), lookUp(1, 2))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aScanEvictsNothing() throws IOException {
+        lookUp(0, 10);
+        lookUp(0, 10);
+
+        lookUp(10, 500);
+
+        assertThat(lookUp(0, 10)).isZero();
+    }
+
+    @Test
+    void staysWithinItsBytesAndKeepsTheBlocksInUse() throws IOException {
+        lookUp(0, 5);
+        lookUp(0, 5);
+        for (int from = 5; from < 505; from += 5) {
+            lookUp(from, from + 5);
+            lookUp(from, from + 5);
+            assertThat(lookUp(0, 5)).isZero();
+        }
+
+        int cached = 0;
+        for (int block = 504; block >= 0; block--) {
+            cached += 1 - lookUp(block, block + 1);
+        }
+        assertThat(cached * reads.get(0).encoded().length).isBetween(CACHE_BYTES / 2, CACHE_BYTES);
+    }
+
+    @Test
+    void aTransactionOutdatesEveryBlock() throws IOException {
+        lookUp(0, 10);
+        lookUp(0, 10);
+
+        fileSequence++;
+
+        assertThat(lookUp(9, 10)).isOne();
+        assertThat(lookUp(0, 9)).isEqualTo(9);
+    }
+
+    @Test
+    void aReadThatATransactionOvertakesIsNotServedAfterThat() throws IOException {
+        lookUp(0, 2);
+        afterRead = () -> {
+            afterRead = () -> {};
+            fileSequence = 2;
+            try {
+                lookUp(5, 6);
+            } catch (IOException impossible) {
+                throw new AssertionError(impossible);
+            }
+        };
+
+        assertThat(cache.covering(key(1), 1).sequence()).isOne();
+
+        assertThat(cache.covering(key(1), 2).sequence()).isEqualTo(2);
+    }
+
+    @Test
+    void aClosedCacheKeepsNothing() throws IOException {
+        lookUp(0, 10);
+        lookUp(0, 10);
+
+        cache.close();
+
+        assertThat(List.of(lookUp(0, 10), lookUp(0, 10), lookUp(9, 10))).containsExactly(10, 10, 1);
+    }
+
+    @Test
+    void cachedBlocksFindTheSameRowsAsTheFile() throws IOException {
+        long seed = Long.getLong("raftify.test.seed", 102);
+        System.out.println("-Draftify.test.seed=" + seed);
+        Random random = new Random(seed);
+        for (int step = 0; step < 3_000; step++) {
+            byte[] key = key(1 + random.nextInt(3 * KEYS_PER_BLOCK));
+            Block cached = cache.covering(key, fileSequence);
+            Block plain = read(key);
+            boolean descending = random.nextBoolean();
+
+            assertThat(cached.encoded()).isEqualTo(plain.encoded());
+            assertThat(cached.get(key)).isEqualTo(plain.get(key));
+            assertThat(cached.rows(key, descending).size())
+                    .isEqualTo(plain.rows(key, descending).size());
+        }
+    }
+}
