@@ -44,6 +44,7 @@ public final class AtomicScopes {
     private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
     private final Map<RollbackScope, RollbackCopy> copies = new HashMap<>();
     private final Scope everything;
+    private final SlowCopies slowCopies = new SlowCopies(System::nanoTime);
 
     public AtomicScopes(ApplicationState whole, Collection<ReplicatedBean> beans, CommandAnalysis analysis) {
         List<BeanState> application = new ArrayList<>();
@@ -135,19 +136,27 @@ public final class AtomicScopes {
      * @throws UnwritableStateException if a bean in the entry's scope holds what cannot be serialized
      */
     public StateImage.Replacement copy(ReplicatedMethod method, CommandEnvelope envelope) {
-        if (!envelope.hasRollbackScope() || libraries.containsKey(method.beanName())) {
-            ApplicationState reachable = libraries.getOrDefault(method.beanName(), state);
-            return StateImage.forRollback(reachable.inHeap()).copy();
+        ApplicationState library = libraries.get(method.beanName());
+        if (library != null) {
+            return StateImage.forRollback(library.inHeap()).copy();
+        }
+        if (!envelope.hasRollbackScope()) {
+            StateImage image = StateImage.forRollback(state.inHeap());
+            return slowCopies.measure(method.command(), image::copy, image::largestPart);
         }
         RollbackScope recorded = envelope.getRollbackScope();
         Scope own = recorded.getBeansCount() == 0 ? everything : scopeOf(method, envelope);
         if (own.beans().equals(recorded)) {
-            return own.copy().take();
+            return take(method, own.copy());
         }
         try {
-            return everything.copy().take();
+            return take(method, everything.copy());
         } catch (UnwritableStateException maybeOutsideTheScope) {
-            return copyOf(recorded).take();
+            return take(method, copyOf(recorded));
         }
+    }
+
+    private StateImage.Replacement take(ReplicatedMethod method, RollbackCopy copy) {
+        return slowCopies.measure(method.command(), copy::take, copy::largestPart);
     }
 }

@@ -5,7 +5,9 @@ import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class RollbackCopy {
 
+    private record FlatField(StateField field, Object container) {}
+
     private final List<StateField> values = new ArrayList<>();
-    private final List<Object> containers = new ArrayList<>();
+    private final List<FlatField> containers = new ArrayList<>();
     private final @Nullable StateImage rest;
 
     /** @param fixed whether a container is a plain one of the JDK to which only final fields can refer */
@@ -33,7 +37,7 @@ public final class RollbackCopy {
                 if (ValueType.of(field.type()).isImmutable()) {
                     values.add(field);
                 } else if (container != null && fixed.test(container) && isFlat(field, container)) {
-                    containers.add(container);
+                    containers.add(new FlatField(field, container));
                 } else {
                     deep.add(field);
                 }
@@ -65,17 +69,25 @@ public final class RollbackCopy {
         List<@Nullable Object> savedValues = new ArrayList<>(values.size());
         values.forEach(field -> savedValues.add(field.get()));
         List<@Nullable Object[]> savedContents = new ArrayList<>(containers.size());
-        containers.forEach(container -> savedContents.add(Contents.of(container)));
+        containers.forEach(flat -> savedContents.add(Contents.of(flat.container())));
         return () -> {
             for (int i = 0; i < values.size(); i++) {
                 values.get(i).put(savedValues.get(i));
             }
             for (int i = 0; i < containers.size(); i++) {
-                Contents.replace(containers.get(i), savedContents.get(i));
+                Contents.replace(containers.get(i).container(), savedContents.get(i));
             }
             if (image != null) {
                 image.putInPlace();
             }
         };
+    }
+
+    /** The largest part of the copy that was just taken; empty if that had only immutable fields. It runs no code of the application. */
+    public Optional<CopiedPart> largestPart() {
+        return Stream.concat(
+                        containers.stream().map(flat -> CopiedPart.of(flat.field(), Contents.size(flat.container()))),
+                        rest == null ? Stream.empty() : rest.largestPart().stream())
+                .max(CopiedPart.BY_SIZE);
     }
 }

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FastByteArrayOutputStream;
@@ -177,6 +178,11 @@ public final class StateImage {
         // Now, since nothing can be done about it any more when it has to be put back.
         FastByteArrayOutputStream image = written();
         return readBack(image, state.storedMaps().tablesFor(image::getInputStream));
+    }
+
+    /** The largest part of the last {@link #copy}; empty if the state has no parts. */
+    public Optional<CopiedPart> largestPart() {
+        return state.sizes().largest();
     }
 
     /** The image in memory. */

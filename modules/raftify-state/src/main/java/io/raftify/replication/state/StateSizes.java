@@ -3,10 +3,12 @@ package io.raftify.replication.state;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -68,6 +70,19 @@ public final class StateSizes {
             sizes.put(bean.name(), bytes);
         }
         return sizes;
+    }
+
+    /** The largest field or streamed state; empty if the beans have none. */
+    Optional<CopiedPart> largest() {
+        List<CopiedPart> parts = new ArrayList<>();
+        for (BeanState bean : beans.get()) {
+            bean.fields().forEach(field -> parts.add(CopiedPart.of(field, noted.getOrDefault(field, 0L))));
+            StreamedPart streamed = bean.streamed();
+            if (streamed != null) {
+                parts.add(CopiedPart.streamedBy(bean, noted.getOrDefault(streamed, 0L)));
+            }
+        }
+        return parts.stream().max(CopiedPart.BY_SIZE);
     }
 
     private static final class Counting extends FilterOutputStream {
