@@ -63,6 +63,7 @@ final class EffectExecutor implements AutoCloseable {
         private final Listener listener;
         private boolean ended;
         private boolean interrupted;
+        private @Nullable Future<?> pendingInterrupt;
 
         Run(EffectThread thread, Listener listener) {
             this.thread = thread;
@@ -71,9 +72,10 @@ final class EffectExecutor implements AutoCloseable {
 
         void perform(Effect effect, String key, Attempt attempt, Duration interruptAfter) {
             thread.begin(effect.task());
-            Future<?> timeout =
-                    timeouts.schedule(this::timeOut, effect.timeout().toNanos(), TimeUnit.NANOSECONDS);
-            Future<?> interrupt = timeouts.schedule(this::interrupt, interruptAfter.toNanos(), TimeUnit.NANOSECONDS);
+            Future<?> timeout = timeouts.schedule(
+                    () -> timeOut(interruptAfter.minus(effect.timeout())),
+                    effect.timeout().toNanos(),
+                    TimeUnit.NANOSECONDS);
             Throwable thrown = null;
             try (LeaderWork unused = LeaderWork.beginEffect(effect.task())) {
                 effect.invoke(key, attempt);
@@ -81,13 +83,13 @@ final class EffectExecutor implements AutoCloseable {
                 thrown = failure;
             }
             timeout.cancel(false);
-            interrupt.cancel(false);
             end(thrown);
         }
 
-        private synchronized void timeOut() {
+        private synchronized void timeOut(Duration untilInterrupt) {
             if (!ended) {
                 events.execute(listener::timedOut);
+                pendingInterrupt = timeouts.schedule(this::interrupt, untilInterrupt.toNanos(), TimeUnit.NANOSECONDS);
             }
         }
 
@@ -100,6 +102,9 @@ final class EffectExecutor implements AutoCloseable {
 
         private synchronized void end(@Nullable Throwable thrown) {
             ended = true;
+            if (pendingInterrupt != null) {
+                pendingInterrupt.cancel(false);
+            }
             boolean afterInterrupt = !thread.end() && interrupted;
             events.execute(() -> listener.ended(thrown, afterInterrupt));
         }
