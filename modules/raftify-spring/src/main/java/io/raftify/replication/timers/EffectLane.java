@@ -43,6 +43,9 @@ final class EffectLane {
     private final TaskLog deadLetterLog = new TaskLog();
     private final TaskLog interruptLog = new TaskLog();
 
+    /** How many slots the task could use at the last start; 0 if it is ordered. */
+    private int slots;
+
     private long failuresInARow;
     private long pausedUntil = System.nanoTime();
     private boolean catchesInterrupts;
@@ -94,7 +97,7 @@ final class EffectLane {
             startFirst(now, term, onDisk);
             return;
         }
-        int slots = effect.concurrency() - slotsOfOthers;
+        slots = effect.concurrency() - slotsOfOthers;
         while (busy.size() < slots && System.nanoTime() - pausedUntil >= 0) {
             List<TimerRow> rows = context.table().take(List.of(task()), now, slots - busy.size());
             if (rows.isEmpty()) {
@@ -103,6 +106,11 @@ final class EffectLane {
             // The row of a busy key is offered again when the key is released.
             rows.stream().filter(row -> busy.add(row.key())).forEach(row -> new Run(row).start(term, onDisk));
         }
+    }
+
+    /** Whether holding a slot for longer could soon delay another effect. */
+    private boolean slotsAreScarce() {
+        return busy.size() >= slots - slots / 4;
     }
 
     private void startFirst(long now, long term, boolean onDisk) {
@@ -184,7 +192,7 @@ final class EffectLane {
             if (thrown == null && !afterInterrupt) {
                 failuresInARow = 0;
                 context.counts().completed(task()).increment();
-                recorded = context.updates().complete(row);
+                recorded = context.updates().complete(row, slotsAreScarce());
                 if (effect.ordered() && context.table().isOnDisk()) {
                     // In the same entry, because one renumbered row makes all that wait behind it need a new position.
                     var unused = renumberFirst();

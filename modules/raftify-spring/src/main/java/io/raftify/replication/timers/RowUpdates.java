@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -22,6 +23,9 @@ final class RowUpdates {
     private static final int CHANGES_PER_ENTRY = 32;
     private static final long RETRY_MILLIS = 250;
 
+    /** How long a completion that is not urgent waits for others to share its entry. */
+    private static final long GATHER_MILLIS = 5;
+
     private final TimerTable table;
     private final TaskProposer proposer;
     private final ScheduledExecutorService thread;
@@ -29,6 +33,9 @@ final class RowUpdates {
 
     private List<TaskChange> batch = new ArrayList<>();
     private CompletableFuture<Boolean> batchProposed = new CompletableFuture<>();
+    private @Nullable Future<?> delayedFlush;
+    private boolean flushQueued;
+    private int batchesInFlight;
 
     RowUpdates(TimerTable table, TaskProposer proposer, ScheduledExecutorService thread) {
         this.table = table;
@@ -47,12 +54,18 @@ final class RowUpdates {
         return propose(TaskHandlers.UPDATE, arguments(List.of()));
     }
 
-    /** Removes the row. Retries until that is committed, so that the effect does not run again. */
-    CompletableFuture<Boolean> complete(TimerRow row) {
+    /**
+     * Removes the row. Retries until that is committed, so that the effect does not run again.
+     *
+     * @param urgent whether other work may wait for this. Otherwise it waits a moment for more changes if an earlier batch is in flight
+     */
+    CompletableFuture<Boolean> complete(TimerRow row, boolean urgent) {
         return untilCommitted(() -> table.isOnDisk()
-                ? tryOnce(row.change()
-                        .setComplete(TaskChange.Complete.newBuilder().setIndex(row.index()))
-                        .build())
+                ? add(
+                        row.change()
+                                .setComplete(TaskChange.Complete.newBuilder().setIndex(row.index()))
+                                .build(),
+                        urgent)
                 : propose(TaskHandlers.COMPLETE, new Object[] {row.task(), row.key(), row.index()}));
     }
 
@@ -82,22 +95,46 @@ final class RowUpdates {
 
     /** Completes with false, after a pause, if the change may not have been committed. */
     CompletableFuture<Boolean> tryOnce(TaskChange change) {
+        return add(change, true);
+    }
+
+    private CompletableFuture<Boolean> add(TaskChange change, boolean urgent) {
         CompletableFuture<Boolean> proposed = batchProposed;
         batch.add(change);
         if (batch.size() == CHANGES_PER_ENTRY) {
             flush();
+        } else if (urgent || batchesInFlight == 0) {
+            queueFlush();
         } else if (batch.size() == 1) {
-            thread.execute(this::flush);
+            delayedFlush = thread.schedule(this::flush, GATHER_MILLIS, TimeUnit.MILLISECONDS);
         }
         return proposed;
     }
 
+    private void queueFlush() {
+        if (!flushQueued) {
+            flushQueued = true;
+            thread.execute(() -> {
+                flushQueued = false;
+                flush();
+            });
+        }
+    }
+
     private void flush() {
+        if (delayedFlush != null) {
+            delayedFlush.cancel(false);
+            delayedFlush = null;
+        }
         if (batch.isEmpty()) {
             return;
         }
         CompletableFuture<Boolean> proposed = batchProposed;
-        var unused = propose(TaskHandlers.UPDATE, arguments(batch)).thenAccept(proposed::complete);
+        batchesInFlight++;
+        var unused = propose(TaskHandlers.UPDATE, arguments(batch)).thenAccept(ended -> {
+            batchesInFlight--;
+            proposed.complete(ended);
+        });
         batch = new ArrayList<>();
         batchProposed = new CompletableFuture<>();
     }

@@ -85,7 +85,7 @@ final class TimerLane {
                     row.task());
         }
         var unused = timer == null
-                ? context.updates().complete(row).thenRun(() -> release(row))
+                ? context.updates().complete(row, true).thenRun(() -> release(row))
                 : context.proposer()
                         .proposeSafely(timer, arguments(timer, row.key()))
                         .whenCompleteAsync((value, failure) -> ended(row, failure), context.thread());
