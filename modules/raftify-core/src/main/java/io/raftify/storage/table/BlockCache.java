@@ -1,12 +1,10 @@
 package io.raftify.storage.table;
 
+import io.raftify.storage.table.SortedBlocks.Entry;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +30,9 @@ final class BlockCache {
 
     /** More than the lookups of one key in one command, which say nothing about later ones. */
     private static final int REUSES_TO_ADD = 3;
+
+    /** Replacing a block costs more than reading one, and gains nothing if all are equally popular. A full cache takes one in so many. */
+    private static final int CANDIDATES_PER_REPLACEMENT = 16;
 
     private static final long CLOSED = Long.MAX_VALUE;
 
@@ -72,13 +73,13 @@ final class BlockCache {
         Block block = last.get();
         boolean inDemand;
         if (block != null && block.covers(key)) {
-            inDemand = ++last.reuses == REUSES_TO_ADD;
+            inDemand = ++last.reuses >= REUSES_TO_ADD;
         } else {
             block = file.covering(key);
             version.last = new LastRead(block);
             inDemand = isReadAgain(block);
         }
-        if (inDemand && block.encoded().length <= maxBytes / LARGEST_SHARE) {
+        if (inDemand && block.encoded().length <= maxBytes / LARGEST_SHARE && version.admits()) {
             version.add(new Entry(block.indexed()));
         }
         return block;
@@ -110,19 +111,8 @@ final class BlockCache {
         }
     }
 
-    private static final class Entry {
-        final Block block;
-        final byte[] high;
-        final long bytes;
-
-        /** Whether a lookup has found it since the last attempt to evict it. */
-        volatile boolean used;
-
-        Entry(Block block) {
-            this.block = block;
-            this.high = block.high();
-            this.bytes = HEAP_OVERHEAD + block.heapBytes() + high.length;
-        }
+    private static long bytesOf(Entry entry) {
+        return HEAP_OVERHEAD + entry.block.heapBytes() + entry.high.length;
     }
 
     /** The blocks that were read after one transaction. */
@@ -132,45 +122,53 @@ final class BlockCache {
 
         volatile LastRead last = new LastRead(null);
 
-        private final NavigableMap<byte[], Entry> byHigh = new ConcurrentSkipListMap<>(Keys.ORDER);
+        private final SortedBlocks blocks = new SortedBlocks();
 
         /** Guarded by this, like {@link #bytes}. */
         private final Queue<Entry> evictionOrder = new ArrayDeque<>();
 
         private long bytes;
+        private volatile boolean full;
+
+        /** Threads may lose an update, which only delays a replacement. */
+        private int candidates;
 
         Version(long sequence) {
             this.sequence = sequence;
         }
 
         @Nullable Block find(byte[] key) {
-            Map.Entry<byte[], Entry> next = byHigh.ceilingEntry(key);
-            if (next == null || !next.getValue().block.covers(key)) {
+            Entry found = blocks.covering(key);
+            if (found == null) {
                 return null;
             }
-            Entry found = next.getValue();
             if (!found.used) {
                 found.used = true;
             }
             return found.block;
         }
 
+        boolean admits() {
+            return !full || ++candidates % CANDIDATES_PER_REPLACEMENT == 0;
+        }
+
         synchronized void add(Entry added) {
-            if (byHigh.putIfAbsent(added.high, added) != null) {
+            if (!blocks.add(added)) {
                 return;
             }
             evictionOrder.add(added);
-            bytes += added.bytes;
+            bytes += bytesOf(added);
             // Limited, because readers may mark entries as fast as this passes them.
             int reprieves = evictionOrder.size();
             while (bytes > maxBytes) {
+                full = true;
                 Entry oldest = evictionOrder.remove();
                 if (oldest.used && reprieves-- > 0) {
                     oldest.used = false;
                     evictionOrder.add(oldest);
                 } else {
-                    byHigh.remove(oldest.high);
-                    bytes -= oldest.bytes;
+                    blocks.remove(oldest);
+                    bytes -= bytesOf(oldest);
                 }
             }
         }

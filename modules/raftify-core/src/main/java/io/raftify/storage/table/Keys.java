@@ -43,12 +43,16 @@ final class Keys {
         return table;
     }
 
-    /**
-     * The first eight bytes after the table's prefix, padded with zeros. If those of two keys of one table differ, they have the order of
-     * the keys, as unsigned numbers.
-     */
+    /** Abbreviates a key for comparisons within its table. */
     static long abbreviate(byte[] key) {
-        int from = 1 + key[0];
+        return abbreviate(key, 1 + key[0]);
+    }
+
+    /**
+     * Eight bytes of a key, padded with zeros. If two keys are equal before that offset and their abbreviations differ, those have the
+     * order of the keys, as unsigned numbers.
+     */
+    static long abbreviate(byte[] key, int from) {
         long abbreviation = 0;
         for (int at = from; at < from + Long.BYTES; at++) {
             abbreviation = (abbreviation << Byte.SIZE) | (at < key.length ? Byte.toUnsignedLong(key[at]) : 0);

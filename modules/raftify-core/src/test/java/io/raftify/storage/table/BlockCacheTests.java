@@ -1,12 +1,21 @@
 package io.raftify.storage.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -97,11 +106,26 @@ class BlockCacheTests {
             assertThat(lookUp(0, 5)).isZero();
         }
 
-        int cached = 0;
-        for (int block = 504; block >= 0; block--) {
-            cached += 1 - lookUp(block, block + 1);
+        // A read that succeeded could replace a block that is not counted yet.
+        afterRead = () -> {
+            throw new IllegalStateException("The file is unreadable");
+        };
+        long cached = IntStream.range(0, 505)
+                .filter(block -> catchThrowable(() -> lookUp(block, block + 1)) == null)
+                .count();
+        assertThat(cached * reads.get(0).indexed().heapBytes()).isBetween(CACHE_BYTES / 2L, (long) CACHE_BYTES);
+    }
+
+    @Test
+    void aFullCacheStillTakesBlocksThatBecomePopular() throws IOException {
+        lookUp(0, 100);
+        lookUp(0, 100);
+
+        for (int pass = 0; pass < 200; pass++) {
+            lookUp(100, 105);
         }
-        assertThat(cached * reads.get(0).encoded().length).isBetween(CACHE_BYTES / 2, CACHE_BYTES);
+
+        assertThat(lookUp(100, 105)).isZero();
     }
 
     @Test
@@ -141,6 +165,39 @@ class BlockCacheTests {
         cache.close();
 
         assertThat(List.of(lookUp(0, 10), lookUp(0, 10), lookUp(9, 10))).containsExactly(10, 10, 1);
+    }
+
+    @Test
+    void threadsGetTheRightBlocksWhileOthersAreAddedAndEvicted() throws Exception {
+        long seed = Long.getLong("raftify.test.seed", 102);
+        System.out.println("-Draftify.test.seed=" + seed);
+        List<Block> file = IntStream.range(0, 100)
+                .mapToObj(block -> read(key(block * KEYS_PER_BLOCK + 1)))
+                .toList();
+        BlockCache shared =
+                new BlockCache(key -> file.get((ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK), CACHE_BYTES);
+        List<Callable<Integer>> readers = LongStream.range(seed, seed + 4)
+                .<Callable<Integer>>mapToObj(own -> () -> wrongAnswers(shared, file.size(), new Random(own)))
+                .toList();
+        ExecutorService threads = Executors.newFixedThreadPool(readers.size());
+        try {
+            for (Future<Integer> reader : threads.invokeAll(readers, 1, TimeUnit.MINUTES)) {
+                assertThat(reader.get()).isZero();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static int wrongAnswers(BlockCache shared, int blocks, Random random) throws IOException {
+        int wrong = 0;
+        for (int step = 0; step < 50_000; step++) {
+            int row = 1 + random.nextInt(blocks * KEYS_PER_BLOCK);
+            if (!Arrays.equals(shared.covering(key(row), 1).get(key(row)), row % 3 == 2 ? key(-row) : null)) {
+                wrong++;
+            }
+        }
+        return wrong;
     }
 
     @Test
