@@ -1,6 +1,6 @@
 package io.raftify.storage.table;
 
-import io.raftify.storage.table.SortedBlocks.Entry;
+import io.raftify.storage.table.SortedBlocks.CachedBlock;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -80,7 +80,7 @@ final class BlockCache {
             inDemand = isReadAgain(block);
         }
         if (inDemand && block.encoded().length <= maxBytes / LARGEST_SHARE && version.admits()) {
-            version.add(new Entry(block.indexed()));
+            version.add(new CachedBlock(block.indexed()));
         }
         return block;
     }
@@ -111,7 +111,7 @@ final class BlockCache {
         }
     }
 
-    private static long bytesOf(Entry entry) {
+    private static long bytesOf(CachedBlock entry) {
         return HEAP_OVERHEAD + entry.block.heapBytes() + entry.high.length;
     }
 
@@ -125,7 +125,7 @@ final class BlockCache {
         private final SortedBlocks blocks = new SortedBlocks();
 
         /** Guarded by this, like {@link #bytes}. */
-        private final Queue<Entry> evictionOrder = new ArrayDeque<>();
+        private final Queue<CachedBlock> evictionOrder = new ArrayDeque<>();
 
         private long bytes;
         private volatile boolean full;
@@ -138,7 +138,7 @@ final class BlockCache {
         }
 
         @Nullable Block find(byte[] key) {
-            Entry found = blocks.covering(key);
+            CachedBlock found = blocks.covering(key);
             if (found == null) {
                 return null;
             }
@@ -152,7 +152,7 @@ final class BlockCache {
             return !full || ++candidates % CANDIDATES_PER_REPLACEMENT == 0;
         }
 
-        synchronized void add(Entry added) {
+        synchronized void add(CachedBlock added) {
             if (!blocks.add(added)) {
                 return;
             }
@@ -162,7 +162,7 @@ final class BlockCache {
             int reprieves = evictionOrder.size();
             while (bytes > maxBytes) {
                 full = true;
-                Entry oldest = evictionOrder.remove();
+                CachedBlock oldest = evictionOrder.remove();
                 if (oldest.used && reprieves-- > 0) {
                     oldest.used = false;
                     evictionOrder.add(oldest);

@@ -14,7 +14,7 @@ final class SortedBlocks {
 
     private static final int INITIAL_CAPACITY = 16;
 
-    static final class Entry {
+    static final class CachedBlock {
         final Block block;
         final byte[] high;
 
@@ -24,7 +24,7 @@ final class SortedBlocks {
         /** Whether a lookup has found it since the last attempt to evict it. */
         volatile boolean used;
 
-        Entry(Block block) {
+        CachedBlock(Block block) {
             this.block = block;
             this.high = block.high();
             this.abbreviatedLow = Keys.abbreviate(block.low(), 0);
@@ -36,12 +36,12 @@ final class SortedBlocks {
     }
 
     private static final class Slots {
-        final @Nullable Entry[] entries;
+        final @Nullable CachedBlock[] entries;
         final long[] abbreviations;
         int size;
 
         Slots(int capacity) {
-            this.entries = new Entry[capacity];
+            this.entries = new @Nullable CachedBlock[capacity];
             this.abbreviations = new long[capacity];
         }
 
@@ -65,11 +65,11 @@ final class SortedBlocks {
             if (abbreviations[slot] != abbreviation) {
                 return Long.compareUnsigned(abbreviations[slot], abbreviation) < 0;
             }
-            Entry entry = entries[slot];
+            CachedBlock entry = entries[slot];
             return entry != null && Keys.isBelow(entry.high, key);
         }
 
-        @Nullable Entry at(int slot) {
+        @Nullable CachedBlock at(int slot) {
             return slot < entries.length ? entries[slot] : null;
         }
 
@@ -81,16 +81,16 @@ final class SortedBlocks {
 
     private volatile Slots slots = new Slots(INITIAL_CAPACITY);
 
-    @Nullable Entry covering(byte[] key) {
+    @Nullable CachedBlock covering(byte[] key) {
         Slots now = slots;
-        Entry found = now.at(now.ceiling(key));
+        CachedBlock found = now.at(now.ceiling(key));
         return found != null && found.covers(key) ? found : null;
     }
 
     /** Returns false, and adds nothing, if an entry has the same upper bound. */
-    boolean add(Entry added) {
+    boolean add(CachedBlock added) {
         int slot = slots.ceiling(added.high);
-        Entry next = slots.at(slot);
+        CachedBlock next = slots.at(slot);
         if (next != null && Arrays.equals(next.high, added.high)) {
             return false;
         }
@@ -115,7 +115,7 @@ final class SortedBlocks {
     }
 
     /** Only an entry that was added. */
-    void remove(Entry removed) {
+    void remove(CachedBlock removed) {
         Slots now = slots;
         int slot = now.ceiling(removed.high);
         now.copy(slot + 1, now, slot, now.size - slot - 1);

@@ -43,10 +43,10 @@ class SlowCopiesTests {
         private final Map<Integer, Long> balances = new HashMap<>();
 
         @ReplicatedState
-        private final Map<Integer, List<String>> notes = new HashMap<>();
+        final Map<Integer, List<String>> notes = new HashMap<>();
 
         @ReplicatedState
-        private final StoredMap<Integer, Long> archive = StoredMap.create();
+        final StoredMap<Integer, Long> archive = StoredMap.create();
 
         @ReplicatedCommand("bank.fill")
         public void fill(int accounts, int noted) {
