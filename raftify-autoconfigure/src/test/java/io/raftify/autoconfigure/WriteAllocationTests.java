@@ -109,7 +109,8 @@ class WriteAllocationTests {
 
     private static long bytesPerOrder(Members members, Orders caller) {
         int expected = caller.size() + WRITES_PER_ROUND;
-        List<Order> orders = Stream.generate(Order::random).limit(WRITES_PER_ROUND).toList();
+        List<Order> orders =
+                Stream.generate(Order::random).limit(WRITES_PER_ROUND).toList();
         return bytesPerWrite(
                 number -> caller.save(orders.get(number)),
                 () -> assertThat(members.ids())

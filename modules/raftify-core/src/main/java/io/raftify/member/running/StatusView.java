@@ -95,8 +95,7 @@ final class StatusView {
         Parking.Parked parked = parking.parked();
         // The engine counts a command some moments after its caller has the result.
         long stoppedAt = applier.stoppedAt();
-        long appliedIndex =
-                stoppedAt == Replica.NOT_STOPPED ? apply.deliveredIndex(log) : stoppedAt;
+        long appliedIndex = stoppedAt == Replica.NOT_STOPPED ? apply.deliveredIndex(log) : stoppedAt;
         String failure = failStop.reason();
         return new NodeStatus(
                 settings.nodeId(),

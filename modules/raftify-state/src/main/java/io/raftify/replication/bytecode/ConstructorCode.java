@@ -35,7 +35,8 @@ public final class ConstructorCode {
         if (conditions != null || !constructor.getDeclaringClass().isRecord()) {
             return conditions;
         }
-        // Every record has passed the tests of its constructor once. A snapshot restores other objects without their constructor.
+        // Every record has passed the tests of its constructor once. A snapshot restores other objects without their
+        // constructor.
         return prove(constructor, fields, ConstructorPaths.Tests.BY_VALUE);
     }
 

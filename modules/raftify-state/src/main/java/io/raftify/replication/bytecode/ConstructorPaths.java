@@ -170,7 +170,8 @@ final class ConstructorPaths {
         if (opcode == Opcodes.IF_ACMPEQ || opcode == Opcodes.IF_ACMPNE) {
             // Only the constants of an enum keep their identity in a copy.
             require(operands.stream()
-                    .anyMatch(each -> each.origin == Origin.ARGUMENT && typeOf(each).isEnum()));
+                    .anyMatch(each ->
+                            each.origin == Origin.ARGUMENT && typeOf(each).isEnum()));
         }
         if (!canReturn.get(at + 1)) {
             return target;

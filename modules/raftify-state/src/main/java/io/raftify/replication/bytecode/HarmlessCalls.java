@@ -7,9 +7,10 @@ import java.util.regex.Pattern;
 /** The methods and constants of libraries that {@link ConstructorPaths} knows. None of them has an effect or calls the application. */
 final class HarmlessCalls {
 
-    private static final String SCALAR_CLASSES = "java/lang/(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"
-            + "|java/math/BigDecimal|java/util/UUID"
-            + "|java/time/(Instant|Duration|LocalDate|LocalTime|LocalDateTime|OffsetDateTime)";
+    private static final String SCALAR_CLASSES =
+            "java/lang/(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"
+                    + "|java/math/BigDecimal|java/util/UUID"
+                    + "|java/time/(Instant|Duration|LocalDate|LocalTime|LocalDateTime|OffsetDateTime)";
 
     private static final Pattern SCALAR_CLASS = Pattern.compile(SCALAR_CLASSES);
 

@@ -81,7 +81,8 @@ final class Containers {
     }
 
     static Rule mapOf(Rule key, Position content) {
-        return (value, walk) -> MAPS.contains(value.getClass()) && acceptsEntries((Map<?, ?>) value, key, content, walk);
+        return (value, walk) ->
+                MAPS.contains(value.getClass()) && acceptsEntries((Map<?, ?>) value, key, content, walk);
     }
 
     private static boolean acceptsElements(Collection<?> elements, Position position, Walk walk) {

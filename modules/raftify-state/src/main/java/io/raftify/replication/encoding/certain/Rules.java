@@ -89,7 +89,8 @@ final class Rules {
     private Rule ruleForMap(JavaType type) {
         // Even an empty map with enum keys is read as a sorted one.
         return type.hasRawClass(Map.class) && kindOf(type.getKeyType()) == Kind.SCALAR
-                ? Containers.mapOf(Scalars.ruleForKey(type.getKeyType().getRawClass()), positionOf(type.getContentType()))
+                ? Containers.mapOf(
+                        Scalars.ruleForKey(type.getKeyType().getRawClass()), positionOf(type.getContentType()))
                 : Rule.UNKNOWN;
     }
 

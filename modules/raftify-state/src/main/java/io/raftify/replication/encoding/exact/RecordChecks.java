@@ -1,10 +1,14 @@
 package io.raftify.replication.encoding.exact;
 
+import io.raftify.replication.bytecode.ConstructorCode;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.types.ClassModel;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -27,6 +31,16 @@ import tools.jackson.databind.module.SimpleModule;
  */
 @NullMarked
 public final class RecordChecks {
+
+    /** Whether the constructor of a record is known to keep its components, unless they {@link #mayBeReplaced}. */
+    private static final ClassValue<Boolean> KEEPS_COMPONENTS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> record) {
+            ClassModel model = ClassModel.of(record);
+            Constructor<?> canonical = model.constructor();
+            return canonical != null && ConstructorCode.conditionsOf(canonical, model.components()) != null;
+        }
+    };
 
     private RecordChecks() {}
 
@@ -61,6 +75,9 @@ public final class RecordChecks {
      * @throws UnfitValueException if it does not
      */
     public static void afterReading(Object record, @Nullable Object[] stored) {
+        if (KEEPS_COMPONENTS.get(record.getClass()) && !mayBeReplaced(stored)) {
+            return;
+        }
         ClassModel model = ClassModel.of(record.getClass());
         Field changed = firstChanged(model, stored, record);
         if (changed != null && ValueChecks.isReadingBack()) {
@@ -73,6 +90,16 @@ public final class RecordChecks {
     /** Applies {@link #afterReading} to every record that a mapper deserializes. */
     public static JacksonModule module() {
         return new SimpleModule("raftify-records").setDeserializerModifier(new CheckedRecords());
+    }
+
+    /** A constructor may replace a null by a default. Its copy of a set or a map can join keys that a comparator tells apart. */
+    private static boolean mayBeReplaced(@Nullable Object[] components) {
+        for (Object component : components) {
+            if (component == null || component instanceof Set<?> || component instanceof Map<?, ?>) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static @Nullable Object[] componentsOf(ClassModel model, Object record) {
@@ -141,11 +168,8 @@ public final class RecordChecks {
 
     private static final class Checked extends ValueInstantiator.Delegating {
 
-        private final ValueInstantiator creator;
-
         Checked(ValueInstantiator delegate) {
             super(delegate);
-            creator = SpreadingInstantiator.of(delegate);
         }
 
         @Override
@@ -162,7 +186,7 @@ public final class RecordChecks {
 
         @Override
         public Object createFromObjectWith(DeserializationContext context, @Nullable Object[] stored) {
-            Object record = creator.createFromObjectWith(context, stored);
+            Object record = delegate().createFromObjectWith(context, stored);
             afterReading(record, stored);
             return record;
         }

@@ -27,7 +27,12 @@ class CertainConstructorsTests {
         REFUND
     }
 
-    record Tested(long cents, Kind kind, BigDecimal rate, String name, @Nullable String note) {
+    record Tested(
+            long cents,
+            Kind kind,
+            BigDecimal rate,
+            String name,
+            @Nullable String note) {
         Tested {
             Objects.requireNonNull(rate, "rate");
             Assert.hasText(name, "name");
@@ -141,6 +146,7 @@ class CertainConstructorsTests {
 
     static class Entity {
         @Nullable Long version = 0L;
+
         Instant created = Instant.now();
     }
 
@@ -150,6 +156,7 @@ class CertainConstructorsTests {
 
     static final class Customer extends Entity {
         @Nullable String name = "unnamed";
+
         Kind kind = Kind.SALE;
         Address address = new Address();
         List<String> tags = new ArrayList<>();
@@ -216,7 +223,8 @@ class CertainConstructorsTests {
 
     @Test
     void constructorWithAnEffectIsUnknownAndIsNotRun() {
-        List<Object> values = List.of(new Counted(1), new Numbered(), new NumberedBySuperclass(), new NumberedByField());
+        List<Object> values =
+                List.of(new Counted(1), new Numbered(), new NumberedBySuperclass(), new NumberedByField());
         int before = CONSTRUCTIONS.get();
 
         assertThat(values).noneMatch(RoundTrips::isCertain);

@@ -52,7 +52,12 @@ class CertainValuesTests {
 
     record Line(int item, String title, BigDecimal price) {}
 
-    record Order(UUID id, Instant created, Status status, @Nullable String note, List<Line> lines) {
+    record Order(
+            UUID id,
+            Instant created,
+            Status status,
+            @Nullable String note,
+            List<Line> lines) {
         Order {
             lines = List.copyOf(lines);
         }
