@@ -12,7 +12,7 @@ permissions:
 
 jobs:
   verify:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -35,6 +35,9 @@ jobs:
         run: |
           sudo --preserve-env=JAVA_HOME env PATH="$PATH" .ci/run \
             -Dchaos.simulated.rounds=40000 -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
+      # The upload fails at a directory that only root can read.
+      - if: failure()
+        run: sudo chown -R "$USER" "$GITHUB_WORKSPACE"
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -45,7 +48,8 @@ jobs:
             tests/raftify-system-tests/target/drills/**/*.log
 
   manual:
-    runs-on: ubuntu-latest
+    # The image of Ubuntu 26.04 has no conda.
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v7
@@ -61,7 +65,7 @@ jobs:
 
   mutations:
     if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -79,7 +83,7 @@ jobs:
           path: target/mutations/**/*.log
 
   newest-jackson:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7

@@ -19,7 +19,7 @@ permissions:
 
 jobs:
   verify:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -35,7 +35,7 @@ jobs:
 
   release:
     needs: verify
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
       contents: write
@@ -64,7 +64,9 @@ jobs:
         run: .ci/upload "target/release/raftify-${TAG#v}-bundle.zip" https://central.sonatype.com
         env:
           RAFTIFY_CENTRAL_TOKEN: ${{ secrets.RAFTIFY_CENTRAL_TOKEN }}
+      # GitHub refuses a target whose workflows differ from the default branch's. A pushed tag needs no target.
       - if: github.event_name == 'push' || inputs.upload
-        run: gh release create "$TAG" target/release/* --draft --target "$GITHUB_SHA" --title "raftify ${TAG#v}" --notes "See CHANGELOG.md."
+        run: gh release create "$TAG" target/release/* --draft ${TARGET:+--target "$TARGET"} --title "raftify ${TAG#v}" --notes "See CHANGELOG.md."
         env:
+          TARGET: ${{ github.event_name == 'workflow_dispatch' && github.sha || '' }}
           GH_TOKEN: ${{ github.token }}

@@ -14,7 +14,7 @@ permissions:
 
 jobs:
   suite-names:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
@@ -29,7 +29,8 @@ jobs:
 
   suite:
     needs: suite-names
-    runs-on: ubuntu-latest
+    # .ci/install-tools needs conda, which the image of Ubuntu 26.04 lacks.
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -85,6 +86,9 @@ jobs:
             ~/.m2
             ~/.cache/raftify-releases
           key: ${{ steps.cache.outputs.cache-primary-key }}-${{ matrix.suite }}
+      # The upload fails at a directory that only root can read.
+      - if: failure()
+        run: sudo chown -R "$USER" "$GITHUB_WORKSPACE"
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
