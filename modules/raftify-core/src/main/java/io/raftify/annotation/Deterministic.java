@@ -37,7 +37,8 @@ public @interface Deterministic {
     Kind[] ignore() default {};
 
     /**
-     * The kinds of findings. A start lists them in this order, with the most dangerous first.
+     * The kinds of findings. A start lists them in this order, with the most dangerous first. Only a call that waits without a limit,
+     * or that hands work to another thread, comes before all of them.
      *
      * @since 0.1.0
      */

@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * cannot be reached may still be running it. It may do I/O and call commands and queries. After an exception it is retried with a backoff
  * from one second to five minutes, until it returns, is cancelled or reaches {@link #maxAttempts()}.
  *
+ * <p>The method must finish its work or throw. It counts as done when it returns, so work that it hands to a thread or an executor is lost
+ * if the leader fails.
+ *
  * <p>After 100 failures in a row, the receiver is probably down. The task then starts only one attempt every 50 ms,
  * until one succeeds. The leader logs a task's failures at most once in 10 s.
  */

@@ -4,6 +4,7 @@ import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.analysis.ApplicationAnalysis.NestedCall;
+import io.raftify.replication.analysis.Finding.Precedence;
 import io.raftify.replication.analysis.Finding.Problem;
 import io.raftify.replication.model.CommandAwareClock;
 import io.raftify.replication.model.StateGate;
@@ -297,11 +298,14 @@ public final class NestedAdvice {
     private static Problem problemWith(AdviceKind kind, Advisor advisor, String method) {
         return switch (kind) {
             case ASYNC ->
-                problem(
+                new Problem(
+                        Deterministic.Kind.ADVICE,
+                        "calls " + method + ", which is @Async",
                         method,
-                        "which is @Async",
                         "every member starts the task, again after a restart, and a command that it calls is repeated unless its arguments are the same each time.",
-                        "Make the method a @ReplicatedCommand, or schedule a @LeaderEffect.");
+                        "Make the method a @ReplicatedCommand, or schedule a @LeaderEffect. "
+                                + Problem.RULE_FOR_EFFECTS,
+                        Precedence.HAND_OFF);
             case LEADER_ONLY ->
                 problem(
                         method,

@@ -35,13 +35,14 @@ enum Cause {
             Kind.THREADS,
             "uses other threads",
             "their timing differs between members.",
-            "Do the work on the command's own thread, or schedule a @LeaderEffect.",
+            "Do the work on the command's own thread, or schedule a @LeaderEffect. " + Finding.Problem.RULE_FOR_EFFECTS,
             NondeterministicCalls.THREADS),
     IO(
             Kind.IO,
             "does I/O",
             "every member repeats it, also after a restart, and may get another result.",
-            "To write or send, schedule a @LeaderEffect. To read, do so outside, and store the value with a command of its own.",
+            "To write or send, schedule a @LeaderEffect. To read, do so outside, and store the value with a command of its own. "
+                    + Finding.Problem.RULE_FOR_EFFECTS,
             NondeterministicCalls.IO),
     EVENT(
             Kind.EVENTS,
@@ -133,7 +134,7 @@ enum Cause {
             "feeds a queue that is not replicated",
             "a member that loads a snapshot skips the commands before it, so its queue lacks their elements.",
             "If only commands and queries use {}, keep it in a @ReplicatedState field. If other code consumes it, replace it. "
-                    + Cause.USE_EVENTS),
+                    + Cause.USE_EVENTS + " " + Finding.Problem.RULE_FOR_EFFECTS),
     SINK(
             Kind.UNREPLICATED,
             "feeds a sink or publisher",

@@ -20,6 +20,16 @@ public record Finding(Place place, Problem problem, Grade grade) {
         DIRECT_ADVICE
     }
 
+    /** Whether a start lists a finding before those of all kinds. */
+    public enum Precedence {
+        /** The code waits without a limit, which can stop every member. */
+        WAIT,
+        /** The code hands work to another thread. The findings in that work follow from this one. */
+        HAND_OFF,
+        /** The kind decides. */
+        NONE
+    }
+
     /**
      * A line of code.
      *
@@ -41,10 +51,19 @@ public record Finding(Place place, Problem problem, Grade grade) {
      * @param why the consequence, as a sentence that continues after a colon
      * @param remedy what to change. Problems with the same remedy have the same cause
      */
-    public record Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {
+    public record Problem(
+            Deterministic.Kind kind, String what, String detail, String why, String remedy, Precedence precedence) {
+
+        /** Ends each remedy that turns the work of a command or a worker into an effect. */
+        public static final String RULE_FOR_EFFECTS =
+                "An effect must finish its work or throw, and never hand it on to a thread or executor: it counts as done when it returns.";
+
+        public Problem(Deterministic.Kind kind, String what, String detail, String why, String remedy) {
+            this(kind, what, detail, why, remedy, Precedence.NONE);
+        }
 
         Problem withHint(String hint) {
-            return new Problem(kind, what, detail, why, remedy + " " + hint);
+            return new Problem(kind, what, detail, why, remedy + " " + hint, precedence);
         }
     }
 

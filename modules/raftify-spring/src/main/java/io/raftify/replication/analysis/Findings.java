@@ -44,7 +44,7 @@ final class Findings {
         Finding.Place place = placeOf(site, cause.kind());
         if (place != null) {
             sites.computeIfAbsent(cause.kind(), none -> new ArrayList<>()).add(site);
-            found.add(new Finding(place, cause.problem(detail), gradeOf(cause, basic)));
+            found.add(new Finding(place, SpecialCall.problem(cause, site, detail), gradeOf(cause, basic)));
         }
     }
 

@@ -38,9 +38,9 @@ final class FindingsReport {
             "If a place is harmless, mark its method @Deterministic(\"why\"); for a place in a library, mark your method that calls it. Add the kind in brackets to keep the other checks, as in"
                     + " @Deterministic(value = \"only a sum\", ignore = Kind.ORDER).";
 
-    /** By kind, file and line. A shorter number is smaller, so that line 91 comes before line 101. */
-    private static final Comparator<Finding> ORDER = Comparator.<Finding, Deterministic.Kind>comparing(
-                    finding -> finding.problem().kind())
+    /** By rank, kind, file and line. A shorter number is smaller, so that line 91 comes before line 101. */
+    private static final Comparator<Finding> ORDER = Comparator.comparingInt(FindingsReport::rankOf)
+            .thenComparing(finding -> finding.problem().kind())
             .thenComparing(finding -> finding.place().line().replaceFirst(":\\d+$", ""))
             .thenComparing(finding -> finding.place().line().length())
             .thenComparing(finding -> finding.place().line());
@@ -99,6 +99,15 @@ final class FindingsReport {
                             "Replicated bean '{}': {}", beanOf(cause.get(0)).name(), describe(cause)));
             log.info(SUPPRESSION);
         }
+    }
+
+    /** A wait outside the command's own method can be a part of the work that is handed on, and then follows from that. */
+    private static int rankOf(Finding finding) {
+        return switch (finding.problem().precedence()) {
+            case WAIT -> finding.place().entry() == null ? 0 : 2;
+            case HAND_OFF -> 1;
+            case NONE -> 3;
+        };
     }
 
     private List<Finding> unseen(Stream<Finding> findings) {
