@@ -9,12 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftify.autoconfigure.Booking.Book;
+import io.raftify.internal.DataLayout;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
+import io.raftify.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +118,75 @@ class AllMembersReturnTests {
 
             assertThat(cluster.pay("n2", "in flight")).isEqualTo(160);
             cluster.assertTotalEverywhere(160);
+        }
+    }
+
+    @Test
+    void answerStaysAfterVolumesHaveLostUnsyncedWritesWithoutABoot() throws Exception {
+        try (BookingCluster cluster =
+                new BookingCluster(3, directory, Members.NO_SHUTDOWN_SNAPSHOT, SHORT_CALLS, SHORT_QUERIES)) {
+            String leader = cluster.members.leader();
+            List<String> followers = cluster.members.others(leader);
+            cluster.assertTotalEverywhere(80);
+            // The edited build must not have to replay the first payment.
+            ALL.forEach(id -> cluster.node(id).snapshot().join());
+            cluster.members.stop(followers.get(1));
+            List<String> running = List.of(leader, followers.get(0));
+            Map<Path, byte[]> synced = filesOf(running, DataLayout.REPLAY);
+            // The volumes drop before the leader's next entry, which notes the outcome, is on them. A query holds that
+            // entry back.
+            FutureTask<Long> report = cluster.beginReport(leader);
+            CompletableFuture<Long> answer = CompletableFuture.supplyAsync(
+                    () -> cluster.pay(leader, "answered"), task -> new Thread(task).start());
+            Map<Path, byte[]> logs = PATIENTLY.until(
+                    () -> filesOf(running, DataLayout.LOG), files -> countWith("answered", files) == running.size());
+            cluster.faults(leader).end();
+            assertThat(report.get(1, TimeUnit.MINUTES)).isEqualTo(80);
+            assertThat(answer.get(1, TimeUnit.MINUTES)).isEqualTo(160);
+            running.forEach(cluster.members::crash);
+            for (Map.Entry<Path, byte[]> log : logs.entrySet()) {
+                Files.write(log.getKey(), log.getValue());
+            }
+            loseWritesSince(synced, filesOf(running, DataLayout.REPLAY));
+
+            cluster.startAll(running, NEW_REVISION, NEW_FEE);
+            cluster.startAll(followers.subList(1, 2), NEW_REVISION, NEW_FEE);
+            awaitWaitingForTheOldBuild(cluster);
+            assertThatExceptionOfType(RaftException.class).isThrownBy(cluster.book(leader)::total);
+
+            cluster.redeploy(leader);
+
+            assertThat(cluster.pay("n2", "answered")).isEqualTo(160);
+            cluster.assertTotalEverywhere(160);
+        }
+    }
+
+    /** Reads in reverse order, so that the file which tells how far the log is synced is not ahead of the log. */
+    private Map<Path, byte[]> filesOf(List<String> ids, String subdirectory) throws IOException {
+        Map<Path, byte[]> contents = new HashMap<>();
+        for (String id : ids) {
+            List<Path> files = DurableFiles.list(directory.resolve(id).resolve(subdirectory)).stream()
+                    .filter(file -> !file.endsWith(DataLayout.SCRATCH))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+            for (Path file : files) {
+                contents.put(file, Files.readAllBytes(file));
+            }
+        }
+        return contents;
+    }
+
+    private static long countWith(String text, Map<Path, byte[]> files) {
+        return files.values().stream()
+                .filter(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(text))
+                .count();
+    }
+
+    /** Each file keeps its length, and has zeros in place of what was appended. */
+    private static void loseWritesSince(Map<Path, byte[]> synced, Map<Path, byte[]> written) throws IOException {
+        for (Map.Entry<Path, byte[]> file : written.entrySet()) {
+            byte[] kept = synced.getOrDefault(file.getKey(), new byte[0]);
+            Files.write(file.getKey(), Arrays.copyOf(kept, file.getValue().length));
         }
     }
 

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * If it cannot be recorded, the limit in the {@link ExposureFile} is raised instead.
  *
  * <p>Neither write is synced, because the operating system keeps it when the process is killed. The proof therefore counts only until
- * the machine boots again, unless the member has stopped gracefully. Thread-safe.
+ * the machine boots again, unless the member has stopped gracefully. It also ends if the record shows that the volume has lost writes.
+ * Thread-safe.
  */
 final class ExposureProof implements ExposureLimit {
 
@@ -117,8 +118,9 @@ final class ExposureProof implements ExposureLimit {
         limit = found == null || emptyLog ? UNLIMITED : limitOf(found, recorded);
         covered.set(limit == UNLIMITED ? 0 : limit);
         settled = 0;
-        // A power failure must not bring back a file that says that the member has stopped.
-        if (!write(found != null && found.closed())) {
+        // A loss of unsynced writes must not bring back a file that says that the member has stopped, or whose proof
+        // has ended.
+        if (!write(found != null && (found.closed() || recorded.torn()))) {
             // The file may still be in the way, so the next command that is not recorded tries again.
             limit = file.revoke() ? UNLIMITED : limit;
         }
@@ -133,7 +135,7 @@ final class ExposureProof implements ExposureLimit {
             return found.limit();
         }
         boolean sameBoot = !boot.isEmpty() && boot.equals(found.boot());
-        return sameBoot ? Math.max(found.limit(), recorded.last()) : UNLIMITED;
+        return sameBoot && !recorded.torn() ? Math.max(found.limit(), recorded.last()) : UNLIMITED;
     }
 
     /** The outcome of that command is in the buffer of the record, or will not be recorded. */

@@ -48,8 +48,10 @@ public final class ReplayRecord implements AutoCloseable {
      *
      * @param ofEarlierRelease the last command in a file that does not prove what has left the member; {@code Long.MAX_VALUE} if a file
      *     cannot be read
+     * @param torn whether the newest file lacks something that was written to it, so that the record may have reached further. What an
+     *     older file lacks precedes a newer file, or a start that has already seen the loss
      */
-    record Extent(long last, long ofEarlierRelease) {}
+    record Extent(long last, long ofEarlierRelease, boolean torn) {}
 
     private final Path directory;
     private final LongConsumer beforeClear;
@@ -102,20 +104,23 @@ public final class ReplayRecord implements AutoCloseable {
     static Extent extentOf(Path directory) {
         long last = 0;
         long ofEarlierRelease = 0;
+        boolean torn = false;
         try (Stream<Path> all = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-            for (Path file : all.toList()) {
+            for (Path file : all.sorted().toList()) {
                 if (DataLayout.REPLAY_FILE
                         .matcher(file.getFileName().toString())
                         .matches()) {
                     Segment segment = Segment.read(file);
                     last = Math.max(last, segment.lastIndex());
                     ofEarlierRelease = Math.max(ofEarlierRelease, segment.prompt() ? 0 : segment.lastIndex());
+                    // A file is only created together with its first entry.
+                    torn = !segment.complete() || segment.lastIndex() == 0;
                 }
             }
-            return new Extent(last, ofEarlierRelease);
+            return new Extent(last, ofEarlierRelease, torn);
         } catch (IOException | UncheckedIOException unreadable) {
             log.debug("The replay record in {} is not read", directory, unreadable);
-            return new Extent(last, Long.MAX_VALUE);
+            return new Extent(last, Long.MAX_VALUE, false);
         }
     }
 

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @NullMarked
 class ExposureProofTests {
@@ -91,6 +93,58 @@ class ExposureProofTests {
         assertThat(new Run(BOOT).earlier()).isEqualTo(5);
         assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(UNLIMITED);
         assertThat(new Run(NEXT_BOOT).earlier()).isEqualTo(UNLIMITED);
+    }
+
+    /** What a volume leaves of the writes that it has not synced, if it drops and is mounted again. */
+    enum LostWrites {
+        ZEROS,
+        PART_OF_A_FRAME,
+        ONLY_THE_HEADER,
+        EMPTY_FILE;
+
+        byte[] leftOf(byte[] written, int synced) {
+            return switch (this) {
+                case ZEROS -> Arrays.copyOf(Arrays.copyOf(written, synced), written.length);
+                case PART_OF_A_FRAME -> Arrays.copyOf(written, synced + 3);
+                case ONLY_THE_HEADER -> Segment.header(VERSION);
+                case EMPTY_FILE -> new byte[0];
+            };
+        }
+    }
+
+    private void answerFiveAndSixAndLose(LostWrites lost) throws IOException {
+        Run run = new Run(BOOT).caughtUpAt(0).answers(5);
+        Path file = directory.resolve("000000000001" + DataLayout.REPLAY_FILE_SUFFIX);
+        int synced = Files.readAllBytes(file).length;
+        run.answers(6);
+        Files.write(file, lost.leftOf(Files.readAllBytes(file), synced));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recordThatHasLostWritesProvesNothingWithoutABootEither(LostWrites lost) throws IOException {
+        answerFiveAndSixAndLose(lost);
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(UNLIMITED);
+        assertThat(new Run(BOOT).earlier()).isEqualTo(UNLIMITED);
+    }
+
+    @Test
+    void lossInAnEarlierFileDoesNotEndTheNextProof() throws IOException {
+        answerFiveAndSixAndLose(LostWrites.ZEROS);
+
+        new Run(BOOT).applies(6).caughtUpAt(6).answers(7);
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(7);
+    }
+
+    @Test
+    void gracefulStopProvesItsLimitAlsoBesideARecordThatHasLostWrites() throws IOException {
+        answerFiveAndSixAndLose(LostWrites.ZEROS);
+
+        new Run(BOOT).caughtUpAt(6).stop();
+
+        assertThat(new Run(BOOT).earlier()).isEqualTo(6);
     }
 
     @Test
