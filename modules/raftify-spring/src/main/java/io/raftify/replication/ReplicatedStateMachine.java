@@ -261,7 +261,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         gate.condemn(reason);
         checkpoints.withdraw();
         if (history != null) {
-            history.restored(false);
+            history.invalidated();
         }
     }
 

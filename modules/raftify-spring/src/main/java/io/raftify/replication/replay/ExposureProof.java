@@ -79,6 +79,9 @@ final class ExposureProof implements ExposureLimit {
     private boolean opened;
     private boolean closed;
 
+    /** Whether a repair has stopped the member, and may be moving its files. */
+    private boolean betweenRuns;
+
     /**
      * @param directory null if the member stores nothing
      * @param boot see {@link #currentBoot}
@@ -111,6 +114,7 @@ final class ExposureProof implements ExposureLimit {
         // Only a repair starts the member twice, and it moves the file aside.
         boolean forgotten = emptyLog || opened || file.exists();
         opened = true;
+        betweenRuns = false;
         needsFile = !alone || file.exists();
         promised = found != null ? found.promised() : forgotten ? UNLIMITED : 0;
         peers = found != null ? found.peers() : Set.of();
@@ -198,7 +202,7 @@ final class ExposureProof implements ExposureLimit {
     }
 
     private synchronized boolean cover(long command, long written) {
-        if (closed || (written < command && !raise(command))) {
+        if (closed || betweenRuns || (written < command && !raise(command))) {
             return false;
         }
         covered.accumulateAndGet(Math.max(command, written), Math::max);
@@ -207,7 +211,18 @@ final class ExposureProof implements ExposureLimit {
 
     /** The record, which ends with that command, is about to be deleted. */
     synchronized void recordEnds(long command) {
-        raise(command);
+        if (!betweenRuns) {
+            raise(command);
+        }
+    }
+
+    /** Closes the file until the next run, because Windows cannot move a directory with an open file. Nothing leaves the member meanwhile. */
+    synchronized void endRun() {
+        recordEnds(covered.get());
+        betweenRuns = true;
+        if (file != null) {
+            file.close();
+        }
     }
 
     private boolean raise(long command) {
@@ -232,7 +247,7 @@ final class ExposureProof implements ExposureLimit {
     @Override
     public synchronized void maintain(Collection<String> currentPeers, long lastCommand) {
         long now = System.nanoTime();
-        if (file == null || closed || now - retryAt < 0) {
+        if (file == null || closed || betweenRuns || now - retryAt < 0) {
             return;
         }
         if (currentPeers.containsAll(peers)) {
@@ -269,7 +284,7 @@ final class ExposureProof implements ExposureLimit {
         // The end of a promise may be lost, because the member then only waits for its leader again.
         boolean durable = command != 0;
         needsFile |= durable;
-        return !closed && write(durable);
+        return !closed && !betweenRuns && write(durable);
     }
 
     /** The member has stopped, and lets nothing more out. The proof then survives a power failure. */

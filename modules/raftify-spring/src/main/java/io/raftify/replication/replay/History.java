@@ -177,6 +177,12 @@ public final class History {
         return open == null ? 0 : open.flushNow();
     }
 
+    /** A repair has stopped the member, and will start it again with another state. */
+    public void invalidated() {
+        restored(false);
+        proof.endRun();
+    }
+
     /** The member has stopped. */
     public void close() {
         record().ifPresent(ReplayRecord::close);

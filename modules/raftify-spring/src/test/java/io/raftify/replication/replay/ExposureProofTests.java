@@ -253,6 +253,26 @@ class ExposureProofTests {
     }
 
     @Test
+    void endedRunWritesNothingUntilTheNextOneAndKeepsItsProof() throws IOException {
+        Run run = new Run(BOOT).caughtUpAt(0).answers(5);
+        Path file = directory.resolve(DataLayout.REPLAY_EXPOSED);
+
+        run.proof.endRun();
+        byte[] atTheEnd = Files.readAllBytes(file);
+        run.record.clear();
+        run.proof.settled(8);
+        run.proof.maintain(List.of("n2", "n3", "n4"), 8);
+
+        assertThat(run.proof.admit(8, Duration.ZERO)).isFalse();
+        assertThat(run.proof.promise(8)).isFalse();
+        assertThat(file).hasBinaryContent(atTheEnd);
+
+        run.proof.open(false, false);
+        assertThat(run.earlier()).isEqualTo(5);
+        assertThat(run.proof.admit(8, Duration.ZERO)).isTrue();
+    }
+
+    @Test
     void deletedRecordStillCounts() throws IOException {
         new Run(BOOT).caughtUpAt(0).answers(5).record.clear();
 

@@ -8,12 +8,13 @@ import io.raftify.storage.file.LogOnDisk;
 import io.raftify.storage.lmdb.LmdbBlockFileProvider;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the file store under Windows' file rules: directories and read-only handles cannot be synced, open files block
+ * Runs the file store and a repair of a Spring member under Windows' file rules: directories and read-only handles cannot be synced, open files block
  * deletion and renaming, and permissions cannot be set. Runs in a JVM with {@code iosweep.c} preloaded.
  */
 final class WindowsSimulation {
@@ -25,7 +26,8 @@ final class WindowsSimulation {
         Thread.currentThread().setUncaughtExceptionHandler(IoErrorSweep::abort);
         Path root = Path.of(arguments[0]);
         SweptDisk disk = new SweptDisk(root, 0);
-        // Loads the native library for the real platform.
+        // Loads the native library and the JDK's sockets for the real platform.
+        SocketChannel.open().close();
         new LmdbBlockFileProvider().create(root.resolve("unused.lmdb"), false).close();
         System.setProperty("os.name", "Windows 11");
         try (SweepTrial trial = new SweepTrial(StorageType.FILE, root, disk, 0, false)) {
@@ -45,6 +47,9 @@ final class WindowsSimulation {
             inspectionDoesNotBlockDeletion(member);
             blockedDeletionIsRetried(member);
         }
+        disk.reset();
+        disk.applyWindowsRules();
+        SpringRepair.run(disk.path);
         System.out.println("Windows' file rules: nothing lost");
         Runtime.getRuntime().halt(0);
     }
