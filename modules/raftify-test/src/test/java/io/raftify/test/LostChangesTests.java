@@ -205,13 +205,14 @@ class LostChangesTests {
     }
 
     @Test
-    void adviceSaysThatACommandMustNotOnlyChangeItsArgument() {
+    void adviceNamesOnlyACommandThatTakesTheId() {
         open();
 
         assertThat(watch.endTest())
                 .singleElement()
                 .asString()
-                .contains("must look the object up in the state or store the copy");
+                .contains("a command that takes the object's id and looks it up in the state", "Do not save the copy")
+                .doesNotContain("pass the copy", "store the copy");
     }
 
     private void open() {

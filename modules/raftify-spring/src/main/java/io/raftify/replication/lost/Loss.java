@@ -14,16 +14,17 @@ enum Loss {
         return switch (this) {
             case RETURNED_COPY ->
                 method + " returned that copy to " + caller
-                        + ". Make the change in a command, or pass the copy to one."
-                        + " That command must look the object up in the state or store the copy, because its arguments are copies too.";
+                        + ". Make the change in a command that takes the object's id and looks it up in the state."
+                        + " Do not save the copy instead: concurrent requests would overwrite each other's changes.";
             case UNSTORED_ARGUMENT ->
                 caller + " passed that copy to " + method
                         + ", which changed it and did not store it."
-                        + " Look the object up in the state inside the command, and change that object.";
+                        + " Let the command take the object's id, look the object up in the state, and change that object.";
             case STORED_ARGUMENT ->
                 caller + " had passed the object to " + method
                         + ", which stored its own copy."
-                        + " Make the change before that call, or in a command that looks the object up in the state.";
+                        + " If the object is new, make the change before that call."
+                        + " Otherwise make it in a command that takes the object's id and looks it up in the state.";
         };
     }
 }
