@@ -75,6 +75,7 @@ nav:
       - Effects: effects.md
       - Outbox recipes: outbox.md
       - Events: events.md
+      - Recipes for browsers and jobs: recipes.md
       - Leader-only tasks: leader-only.md
       - Locks: locks.md
   - Clients:
