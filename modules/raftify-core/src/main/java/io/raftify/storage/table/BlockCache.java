@@ -4,6 +4,7 @@ import io.raftify.storage.table.SortedBlocks.CachedBlock;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +58,20 @@ final class BlockCache {
 
     /** @param sequence of the file's last transaction, as it was before this call */
     Block covering(byte[] key, long sequence) throws IOException {
-        Version version = current.get();
+        Version version = latest();
         if (version.sequence < sequence) {
-            version = current.updateAndGet(known -> known.sequence < sequence ? new Version(sequence) : known);
+            current.updateAndGet(known -> known.sequence < sequence ? new Version(sequence) : known);
+            version = latest();
         }
         if (version.sequence != sequence) {
             return file.covering(key);
         }
         Block cached = version.find(key);
         return cached != null ? cached : read(key, version);
+    }
+
+    private Version latest() {
+        return Objects.requireNonNull(current.get());
     }
 
     private Block read(byte[] key, Version version) throws IOException {
