@@ -238,7 +238,9 @@ final class ConstructorPaths {
         Symbol value = path.stack.pop();
         require(path.stack.pop().origin == Origin.THIS);
         for (int parameter = 0; parameter < fields.size(); parameter++) {
-            if (Instructions.assigns(field, fields.get(parameter))) {
+            if (field.name.equals(fields.get(parameter).getName())) {
+                // An instruction can name an inherited field by any class that has it.
+                require(Instructions.assigns(field, fields.get(parameter)));
                 path.kept.set(parameter, value.parameter == parameter);
             }
         }

@@ -172,6 +172,13 @@ class CertainConstructorsTests {
         Numbered part = new Numbered();
     }
 
+    static final class Overwriting extends Entity {
+        Overwriting(Long version) {
+            super.version = version;
+            this.version = 1L;
+        }
+    }
+
     static final class WithTransientField {
         transient int visits;
     }
@@ -247,6 +254,14 @@ class CertainConstructorsTests {
         customer.tags.add("new");
 
         assertThat(isCertain(customer)).isTrue();
+    }
+
+    @Test
+    void classIsUnknownIfItsConstructorOverwritesAnInheritedField() {
+        Overwriting value = new Overwriting(1L);
+        value.version = 7L;
+
+        assertThat(isCertain(value)).isFalse();
     }
 
     @Test
