@@ -363,6 +363,7 @@ public final class Agreement {
             beginTerm(elected.term());
         } else if (event instanceof Event.Deposed) {
             ledTerm = 0;
+            appending = false;
         } else if (event instanceof Event.Leaving departure) {
             leaving = departure.leaving();
         } else if (event instanceof Event.HandOverFailed failure) {

@@ -663,6 +663,26 @@ class AgreementScriptTests {
         assertThat(rules.mayTransferTo("n1")).isFalse();
     }
 
+    /** A requested snapshot waits while a comparison is under way, and the mark of a deposed leader may never be committed. */
+    @Test
+    void comparisonEndsWithTheTermOfTheLeaderThatBeganIt() {
+        Agreement rules = started();
+        Digest digest = State.INITIAL.digest();
+        rules.step(new Event.Voters(List.of("n1")));
+        rules.step(new Event.Applied(new Entry(1, 1, new Entry.Mark(false), null), 0, 0, false, false));
+        rules.step(new Event.Captured(1, digest));
+        rules.step(new Event.Applied(new Entry(2, 1, new Entry.Seal(1, digest, X.id()), null), 0, 0, false, false));
+        rules.step(new Event.Elected(2));
+        rules.step(new Event.Applied(new Entry(3, 2, new Entry.Blank(), null), 0, 0, false, false));
+        assertThat(rules.isCompared()).isTrue();
+
+        assertThat(rules.step(new Event.ComparisonDue())).contains(new Action.Append(new Entry.Mark(false)));
+        assertThat(rules.isCompared()).isFalse();
+
+        rules.step(new Event.Deposed());
+        assertThat(rules.isCompared()).isTrue();
+    }
+
     @Test
     void sealEndsADoubtThatBeganAtItsMark() {
         Agreement rules = started();
