@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a snapshot, a backup or a copy carries besides the state, because the log before it may be gone. The components are described at
- * the fields of {@link Agreement} that have the same names.
+ * the fields of {@link LogPosition}, {@link OwnState} and {@link OwnOutcomes} that have the same names.
  */
 public record Summary(
         long index,

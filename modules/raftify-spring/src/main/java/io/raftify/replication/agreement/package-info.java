@@ -1,6 +1,6 @@
 /**
- * The rules that decide whose state counts. {@link io.raftify.replication.agreement.Agreement} holds all of them, and the other types
- * are its inputs and outputs.
+ * The rules that decide whose state counts. {@link io.raftify.replication.agreement.Agreement} is their entry point, and says which
+ * package-private class has which rules. The other public types are its inputs and outputs.
  */
 @NullMarked
 package io.raftify.replication.agreement;
