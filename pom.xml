@@ -52,14 +52,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
-    <spring-boot.version>4.1.2</spring-boot.version>
-    <!-- Boot manages 4.2.19, whose native Linux transport is not published everywhere; the API is the same. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <!-- This is newer than the version that Boot manages, because the CLI and the sample bundle Netty. -->
+    <netty.version>4.2.22.Final</netty.version>
     <!-- An imported BOM gives no properties: these repeat what Boot manages, and the enforcer proves they agree. -->
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.84.1</grpc.version>
-    <!-- Generated code rejects an older runtime, so this is the oldest version that a supported Spring Boot manages. -->
-    <protoc.version>4.34.2</protoc.version>
+    <!-- Generated code rejects an older runtime, and Google Cloud's BOM manages 4.33. OldLibraryFailureAnalyzer names this version. -->
+    <protoc.version>4.33.0</protoc.version>
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
