@@ -65,6 +65,11 @@ public final class RaftifyServiceAutoConfiguration {
         });
     }
 
+    @Bean
+    OpenServiceWarning raftifyOpenServiceWarning(ApplicationContext context, UnaryRules rules) {
+        return new OpenServiceWarning(context, rules);
+    }
+
     /** With what the actuator shows and does, as far as it does. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(EndpointAccessResolver.class)

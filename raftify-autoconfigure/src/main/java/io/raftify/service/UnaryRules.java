@@ -59,6 +59,11 @@ final class UnaryRules {
         return streams.get();
     }
 
+    /** The global interceptors that apply to the service, except those of Micrometer. */
+    List<ServerInterceptor> interceptors() {
+        return interceptors.get();
+    }
+
     private boolean decideOnStreams() {
         Boolean configured = context.getEnvironment().getProperty("raftify.service.streams", Boolean.class);
         if (configured != null) {
@@ -99,7 +104,7 @@ final class UnaryRules {
         return (served && beans(FACTORY).isEmpty()) || hasGrpcServlet();
     }
 
-    private boolean hasGrpcServlet() {
+    boolean hasGrpcServlet() {
         if (type(SERVLET) == null) {
             return false;
         }
