@@ -17,6 +17,7 @@ import io.raftify.replication.model.RollbackPolicy;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.CommandWatch;
+import io.raftify.replication.refresh.RefreshWatch;
 import io.raftify.replication.scan.OtherContexts;
 import io.raftify.replication.scan.ProxiedBeans;
 import io.raftify.replication.scan.ProxyCreatorRegistrar;
@@ -29,12 +30,14 @@ import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -215,6 +218,16 @@ public final class ReplicationConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static CopyWatch raftCopyWatch(ReplicatedBeans beans) {
         return beans.parts().copyWatch;
+    }
+
+    @Bean
+    @Lazy(false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static InitializingBean raftRefreshWatch(
+            ConfigurableApplicationContext context, ObjectProvider<RaftNode> node, ReplicatedBeans beans) {
+        ReplicationParts parts = beans.parts();
+        return () -> parts.whenStarted(
+                () -> node.ifAvailable(member -> RefreshWatch.start(context, member, parts.discovery.settings())));
     }
 
     @Bean

@@ -325,7 +325,7 @@ final class ReplicationParts {
         BuildCode code = buildCode();
         SharedSettings settings = new SharedSettings(
                 code.identity(fingerprint, deployments.revision()),
-                discovery.settingValues(),
+                discovery.settings(),
                 historySettings().directory());
         List<Class<?>> beans =
                 catalog.beans().stream().<Class<?>>map(ReplicatedBean::type).toList();

@@ -54,7 +54,7 @@ class LayersTests {
             Set.of("graph", "stored"),
             Set.of("state"),
             Set.of("support", "wire", "analysis", "agreement", "coroutines"),
-            Set.of("upgrade"),
+            Set.of("upgrade", "refresh"),
             Set.of("divergence"),
             Set.of("deploy"),
             Set.of(API),

@@ -45,8 +45,11 @@ class OrderedSettingsTests {
         Map<String, String> values = new TreeMap<>();
         app.context("Shop")
                 .withPropertyValues("keys=" + keys)
-                .run(context -> values.putAll(
-                        context.getBean(ReplicatedBeans.class).parts().discovery.settingValues()));
+                .run(context -> context.getBean(ReplicatedBeans.class)
+                        .parts()
+                        .discovery
+                        .settings()
+                        .forEach(setting -> values.put(setting.name(), setting.value())));
         return values;
     }
 

@@ -98,7 +98,7 @@ public final class ApplicationAnalysis {
     private Map<Class<?>, Set<String>> proxyFields = Map.of();
 
     private Map<Class<?>, Set<String>> doubtfulProxyFields = Map.of();
-    private Map<String, String> settingValues = Map.of();
+    private List<Setting> settingsOfCommands = List.of();
     private Map<Field, String> transientReads = Map.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
 
@@ -151,7 +151,7 @@ public final class ApplicationAnalysis {
             checkInitializers(beyond.reachOf(initializers(state, commands)));
             checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond);
 
-            settingValues = new SettingValues(commands, settings).read();
+            settingsOfCommands = new SettingValues(commands, settings).read();
             if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
                 fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
             }
@@ -321,9 +321,9 @@ public final class ApplicationAnalysis {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** This member's values of the settings that commands read, by name. They may be secrets. */
-    public Map<String, String> settingValues() {
-        return settingValues;
+    /** The settings that commands read, in the order of their names. */
+    public List<Setting> settings() {
+        return settingsOfCommands;
     }
 
     /** The fields of beans that no command uses, such as the mailer of an effect. Null if commands can run code that was not followed. */

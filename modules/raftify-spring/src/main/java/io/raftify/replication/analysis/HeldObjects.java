@@ -132,9 +132,18 @@ public final class HeldObjects {
         if (Modifier.isStatic(field.getModifiers())) {
             return Stream.ofNullable(statics.get(field)).toList();
         }
-        return owners.getOrDefault(field.getDeclaringClass(), List.of()).stream()
+        return valuesOf(field, ownersOf(field));
+    }
+
+    static List<Object> valuesOf(Field field, List<Object> owners) {
+        return owners.stream()
                 .flatMap(owner -> Stream.ofNullable(valueOf(field, owner)))
                 .toList();
+    }
+
+    /** The objects that were followed, and have this instance field. */
+    List<Object> ownersOf(Field field) {
+        return List.copyOf(owners.getOrDefault(field.getDeclaringClass(), List.of()));
     }
 
     /** The objects whose fields were followed. */

@@ -8,6 +8,8 @@ import io.raftify.replication.analysis.CallGraph.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.temporal.Temporal;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.core.env.Environment;
 
 /**
@@ -71,7 +76,7 @@ final class SettingValues {
             return call.is(LOOKS_UP) ? hasConstantName(call) : call.isLater() && isHeldAsSetting(call);
         }
         Field field = reach.field(read);
-        return field != null && valueOf(field) != null;
+        return field != null && settingIn(field) != null;
     }
 
     private boolean hasConstantName(Call lookup) {
@@ -98,41 +103,49 @@ final class SettingValues {
                 .filter(field -> Type.getType(field.getType()).equals(implemented))
                 .filter(field ->
                         reach.holdsOnly(field, held -> held.getClass().getName().startsWith(prefix)))
-                .anyMatch(field -> valueOf(field) != null);
+                .anyMatch(field -> settingIn(field) != null);
     }
 
-    /** By the name of a field or property. */
-    Map<String, String> read() {
-        Map<String, String> values = new TreeMap<>();
+    /** In the order of their names. */
+    List<Setting> read() {
+        Map<String, Setting> found = new TreeMap<>();
         reach.calls().forEach(call -> {
-            addLookup(call, values);
+            lookupsBy(call).forEach(setting -> found.put(setting.name(), setting));
             noteChange(call);
             noteIteration(call);
         });
         for (Field field :
                 reach.fields(reach.sites().filter(site -> !site.isAssignment())).collect(Collectors.toSet())) {
-            String value = field.isSynthetic() || reach.state().contains(field) ? null : valueOf(field);
-            if (value != null) {
-                values.put(field.getDeclaringClass().getName() + "." + field.getName(), value);
+            Setting setting = field.isSynthetic() || reach.state().contains(field) ? null : settingIn(field);
+            if (setting != null) {
+                found.put(setting.name(), setting);
             }
         }
-        return values;
+        return List.copyOf(found.values());
     }
 
-    private void addLookup(Call call, Map<String, String> values) {
+    private List<Setting> lookupsBy(Call call) {
+        List<Setting> lookups = new ArrayList<>();
         if (call.is(ASKS_FOR_PROFILES)) {
-            values.put("the active profiles", ask(all -> String.join(",", all.getActiveProfiles())));
+            lookups.add(lookup("the active profiles", call, all -> String.join(",", all.getActiveProfiles())));
         } else if (call.is(LOOKS_UP) && !call.passed().isEmpty()) {
             for (Site key : new Trace(reach, call.passed().get(0)).origins(none -> false)) {
                 if (key.instruction() instanceof LdcInsnNode constant && constant.cst instanceof String name) {
-                    values.put(name, ask(all -> all.getProperty(name)));
+                    lookups.add(lookup(name, call, all -> all.getProperty(name)));
                 }
             }
         }
+        return lookups;
     }
 
-    private String ask(Function<Environment, @Nullable String> question) {
-        for (Object bean : reach.application().beansOf(Environment.class)) {
+    private Setting lookup(String name, Call call, Function<Environment, @Nullable String> question) {
+        List<Object> environments = reach.application().beansOf(Environment.class);
+        Setting.Source source = call.owner().startsWith("java/") ? Setting.Source.PROCESS : Setting.Source.ENVIRONMENT;
+        return new Setting(name, ask(environments, question), source, List.of(), none -> ask(environments, question));
+    }
+
+    private static String ask(List<Object> environments, Function<Environment, @Nullable String> question) {
+        for (Object bean : environments) {
             if (bean instanceof Environment environment) {
                 try {
                     return String.valueOf(question.apply(environment));
@@ -159,21 +172,54 @@ final class SettingValues {
     }
 
     /** Null unless the field holds a setting. */
-    private @Nullable String valueOf(Field field) {
+    private @Nullable Setting settingIn(Field field) {
         Class<?> owner = field.getDeclaringClass();
         boolean isStatic = Modifier.isStatic(field.getModifiers());
         if (!reach.objects().hasObjectsOf(owner) && !(isStatic && isInitialized(owner))) {
             return null;
         }
-        List<Object> held = isStatic
-                ? Stream.ofNullable(HeldObjects.valueOf(field, owner)).toList()
-                : reach.objects().valuesOf(field);
+        List<Object> owners = isStatic ? List.of(owner) : reach.objects().ownersOf(field);
+        List<Object> held = HeldObjects.valuesOf(field, owners);
         boolean property = settings.isProperty(field);
         if (!property && !settings.isCopy(field) && !isStable(field, held)) {
             return null;
         }
         boolean ordered = iterated.contains(field) && !settings.mayHaveHashOrder(field);
-        return new ValueText(reach.application(), reach.applicationCode(), ordered).of(held, property);
+        ValueText text = new ValueText(reach.application(), reach.applicationCode(), ordered);
+        String value = text.of(held, property);
+        if (value == null) {
+            return null;
+        }
+        return new Setting(
+                owner.getName() + "." + field.getName(),
+                value,
+                sourceOf(held),
+                owners,
+                current -> String.valueOf(text.of(HeldObjects.valuesOf(field, current), property)));
+    }
+
+    private static Setting.Source sourceOf(List<Object> held) {
+        if (held.stream().flatMap(SettingValues::injectedIn).anyMatch(ScopedObject.class::isInstance)) {
+            return Setting.Source.SCOPED_PROXY;
+        }
+        boolean hidden = held.stream()
+                .anyMatch(value -> value instanceof Advised && AopProxyUtils.getSingletonTarget(value) == null);
+        return hidden ? Setting.Source.OTHER_PROXY : Setting.Source.FIELD;
+    }
+
+    /** Spring injects several beans as an array, a collection or a map, and a bean that may be absent as an optional. */
+    private static Stream<?> injectedIn(Object value) {
+        boolean ofJdk = value.getClass().getName().startsWith("java.util.");
+        if (value instanceof Object[] array) {
+            return Stream.of(array);
+        } else if (value instanceof Optional<?> optional) {
+            return optional.stream();
+        } else if (ofJdk && value instanceof Collection<?> elements) {
+            return elements.stream();
+        } else if (ofJdk && value instanceof Map<?, ?> map) {
+            return map.values().stream();
+        }
+        return Stream.of(value);
     }
 
     /** Whether a static field can be read without running an initializer early. */

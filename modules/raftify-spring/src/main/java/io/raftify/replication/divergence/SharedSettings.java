@@ -6,6 +6,7 @@ import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Role;
+import io.raftify.replication.analysis.Setting;
 import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.SettingsReport;
 import java.io.IOException;
@@ -43,6 +44,9 @@ public final class SharedSettings {
 
     private final Map<String, Integer> shared = new TreeMap<>();
 
+    /** The names of the settings whose hashes change with their values. */
+    private final List<String> visible;
+
     /** The settings that the log has named as differing between members. */
     private final Set<String> differing = new HashSet<>();
 
@@ -56,13 +60,15 @@ public final class SharedSettings {
 
     /**
      * @param code identifies the build without its settings
-     * @param values of the settings that commands read, by name
+     * @param settings those that commands read
      * @param directory null if nothing is stored
      */
-    public SharedSettings(long code, Map<String, String> values, @Nullable Path directory) {
+    public SharedSettings(long code, List<Setting> settings, @Nullable Path directory) {
         this.code = code;
-        this.file = directory == null || values.isEmpty() ? null : directory.resolve(DataLayout.SHARED_SETTINGS);
-        values.forEach((name, value) -> own.put(name, hash(name + "=" + value)));
+        this.file = directory == null || settings.isEmpty() ? null : directory.resolve(DataLayout.SHARED_SETTINGS);
+        settings.forEach(setting -> own.put(setting.name(), hash(setting.name() + "=" + setting.value())));
+        visible =
+                settings.stream().filter(Setting::isVisible).map(Setting::name).toList();
         stored = read(file);
         merge(stored);
         build = identity(code, shared);
@@ -110,7 +116,9 @@ public final class SharedSettings {
         if (own.isEmpty()) {
             return;
         }
-        log.info("Commands read these settings, so a change of one counts as another build: {}", own.keySet());
+        if (!visible.isEmpty()) {
+            log.info("Commands read these settings, so a change of one counts as another build: {}", visible);
+        }
         logChanges();
         announce(member);
         member.addWarning("checkSkipped", () -> warning);

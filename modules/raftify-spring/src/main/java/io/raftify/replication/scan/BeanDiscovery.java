@@ -14,6 +14,7 @@ import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.analysis.Finding;
+import io.raftify.replication.analysis.Setting;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.deploy.Distrust;
 import io.raftify.replication.model.BeanCatalog;
@@ -69,7 +70,7 @@ public final class BeanDiscovery {
     private final Class<? extends StateMachine> stateMachineType;
     private Set<Method> doubtfulCommands = Set.of();
     private final Map<String, Distrust> distrusted = new TreeMap<>();
-    private Map<String, String> settingValues = Map.of();
+    private List<Setting> settingsOfCommands = List.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
     private Map<Job, TokenUse> jobsWithToken = Map.of();
 
@@ -192,7 +193,7 @@ public final class BeanDiscovery {
         // These findings are often harmless.
         distrust(beans, analysis.commandsWith(Kind.CLOCK, Kind.IDENTITY, Kind.ORDER), Distrust.UNTIL_TRIED);
         distrust(beans, analysis.commandsWith(Kind.RANDOM), Distrust.ALWAYS);
-        settingValues = analysis.settingValues();
+        settingsOfCommands = analysis.settings();
         fieldsOfOtherCode = analysis.fieldsOfOtherCode();
         List<Finding> findings = new ArrayList<>(analysis.findings());
         findings.addAll(HeapReads.check(beans, files, this::checkSkipped));
@@ -232,9 +233,9 @@ public final class BeanDiscovery {
         return Map.copyOf(distrusted);
     }
 
-    /** See {@link ApplicationAnalysis#settingValues()}. Known after {@link #discover}. */
-    public Map<String, String> settingValues() {
-        return settingValues;
+    /** See {@link ApplicationAnalysis#settings()}. Known after {@link #discover}. */
+    public List<Setting> settings() {
+        return settingsOfCommands;
     }
 
     /** See {@link ApplicationAnalysis#fieldsOfOtherCode()}. Known after {@link #discover}. */

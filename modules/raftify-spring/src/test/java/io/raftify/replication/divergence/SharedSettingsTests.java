@@ -3,6 +3,7 @@ package io.raftify.replication.divergence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.internal.DataLayout;
+import io.raftify.replication.analysis.Setting;
 import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.SettingsReport;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,12 +54,13 @@ class SharedSettingsTests {
 
     @Test
     void codeWithoutSettingsNeedsNoRecordOfThem() {
-        assertThat(new SharedSettings(CODE, Map.of(), directory).buildWith(FORMER_CODE))
+        assertThat(new SharedSettings(CODE, List.of(), directory).buildWith(FORMER_CODE))
                 .isEqualTo(FORMER_CODE);
     }
 
     private SharedSettings withFee(long code, String fee) {
-        return new SharedSettings(code, Map.of("fee", fee), directory);
+        Setting setting = new Setting("fee", fee, Setting.Source.FIELD, List.of(), none -> fee);
+        return new SharedSettings(code, List.of(setting), directory);
     }
 
     private void storeSharedFee(long code, String fee) throws IOException {
