@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.actuate.Readiness;
+import io.raftify.client.AgentTraces;
 import io.raftify.internal.StartupWait;
 import io.raftify.leadership.LeaderChanged;
 import io.raftify.leadership.MembersChanged;
@@ -90,18 +91,21 @@ final class MemberLifecycle
 
         @Override
         public void leaderChanged(long term, @Nullable String leaderId) {
-            context.publishEvent(
-                    new LeaderChanged(term, leaderId, settings.nodeId().equals(leaderId)));
+            publish(new LeaderChanged(term, leaderId, settings.nodeId().equals(leaderId)));
         }
 
         @Override
         public void membersChanged(Set<String> voters, Set<String> learners) {
-            context.publishEvent(new MembersChanged(voters, learners));
+            publish(new MembersChanged(voters, learners));
         }
 
         @Override
         public void repairChanged(RepairEvent event) {
-            context.publishEvent(event);
+            publish(event);
+        }
+
+        private void publish(Object event) {
+            AgentTraces.runWithoutTrace(() -> context.publishEvent(event));
         }
     }
 

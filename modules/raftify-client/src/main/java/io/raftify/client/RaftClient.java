@@ -258,8 +258,9 @@ public final class RaftClient implements AutoCloseable {
         Failover<Answer> failover = new Failover<>(
                 members, timeout, Context.current().fixedContextExecutor(pool), request, RaftClient::raise);
         CompletableFuture<String> result = new CompletableFuture<>();
+        Executor stages = AgentTraces.inCurrentTrace(pool);
         failover.result()
-                .whenComplete((answer, thrown) -> pool.execute(() -> {
+                .whenComplete((answer, thrown) -> stages.execute(() -> {
                     if (thrown == null) {
                         result.complete(answer.getJson());
                     } else {

@@ -1,5 +1,6 @@
 package io.raftify.coordination;
 
+import io.raftify.client.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import java.util.EnumMap;
 import java.util.List;
@@ -68,7 +69,7 @@ final class OpenLeases {
         try {
             callbacks.execute(() -> {
                 try {
-                    callback.run();
+                    AgentTraces.runWithoutTrace(callback);
                 } catch (RuntimeException | Error failure) {
                     log.warn("The onLost callback of {} failed", lease, failure);
                 }

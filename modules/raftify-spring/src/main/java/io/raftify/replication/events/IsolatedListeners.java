@@ -1,5 +1,6 @@
 package io.raftify.replication.events;
 
+import io.raftify.client.AgentTraces;
 import io.raftify.replication.support.FailureLog;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -40,6 +41,7 @@ public final class IsolatedListeners extends SimpleApplicationEventMulticaster {
     private final ApplicationContext context;
     private final Object multicaster;
     private final AtomicLong failures;
+    private final TransactionalListeners transactional = new TransactionalListeners();
 
     public IsolatedListeners(ApplicationContext context, AtomicLong failures) {
         this.context = context;
@@ -76,12 +78,15 @@ public final class IsolatedListeners extends SimpleApplicationEventMulticaster {
 
     @Override
     protected void invokeListener(ApplicationListener<?> listener, ApplicationEvent event) {
-        isolate(() -> super.invokeListener(listener, event));
+        isolate(() -> {
+            transactional.warnIfSkipped(listener, event);
+            super.invokeListener(listener, event);
+        });
     }
 
     private void isolate(Runnable delivery) {
         try {
-            delivery.run();
+            AgentTraces.runWithoutTrace(delivery);
         } catch (Throwable failure) {
             failures.incrementAndGet();
             FailureLog.warn(

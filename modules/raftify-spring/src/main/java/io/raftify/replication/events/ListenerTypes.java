@@ -35,8 +35,13 @@ final class ListenerTypes {
     private static final Method ALL = Objects.requireNonNull(
             ReflectionUtils.findMethod(AbstractApplicationEventMulticaster.class, "getApplicationListeners"));
 
+    /** Protected before Spring Framework 7.0.7. */
+    private static final Method TARGET_METHOD = Objects.requireNonNull(
+            ReflectionUtils.findMethod(ApplicationListenerMethodAdapter.class, "getTargetMethod"));
+
     static {
         ReflectionUtils.makeAccessible(ALL);
+        ReflectionUtils.makeAccessible(TARGET_METHOD);
     }
 
     /** Accepted only by a listener that accepts every event. */
@@ -58,7 +63,7 @@ final class ListenerTypes {
             for (Object listener :
                     (Collection<?>) Objects.requireNonNull(ReflectionUtils.invokeMethod(ALL, multicaster))) {
                 if (listener instanceof ApplicationListenerMethodAdapter adapter) {
-                    declaredBy(adapter.getTargetMethod()).forEach(type -> types.add(payloadOf(type)));
+                    declaredBy(methodOf(adapter)).forEach(type -> types.add(payloadOf(type)));
                 } else if (!isOfSpring(listener.getClass())) {
                     ResolvableType declared = ResolvableType.forClass(AopUtils.getTargetClass(listener))
                             .as(ApplicationListener.class)
@@ -76,6 +81,10 @@ final class ListenerTypes {
                 || type == StateDivergence.class
                 || type.getPackageName().equals(RaftNode.class.getPackageName()));
         return types;
+    }
+
+    static Method methodOf(ApplicationListenerMethodAdapter adapter) {
+        return (Method) Objects.requireNonNull(ReflectionUtils.invokeMethod(TARGET_METHOD, adapter));
     }
 
     /** A lambda that a {@code @Bean} method returns has its type only in that method. */

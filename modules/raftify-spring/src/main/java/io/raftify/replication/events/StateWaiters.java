@@ -1,5 +1,6 @@
 package io.raftify.replication.events;
 
+import io.raftify.client.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -169,6 +171,9 @@ public final class StateWaiters implements StateWatch {
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final AtomicLong requestedChecks = new AtomicLong();
 
+        /** A round checks all waiters, whichever caller has requested it. */
+        private final Executor inCallersTrace = AgentTraces.inCurrentTrace(Runnable::run);
+
         Waiter(Supplier<T> query, Predicate<T> done) {
             this.query = query;
             this.done = done;
@@ -197,11 +202,7 @@ public final class StateWaiters implements StateWatch {
             checking.set(true);
             try {
                 if (!result.isDone()) {
-                    // A supplier inside the bean can read a replicated field directly.
-                    T value = remoteChecks != null ? query.get() : exits.watched(query.get());
-                    if (done.test(value)) {
-                        result.complete(value);
-                    }
+                    inCallersTrace.execute(this::evaluate);
                 }
             } catch (ReadUnavailableException unavailable) {
                 return false;
@@ -211,6 +212,14 @@ public final class StateWaiters implements StateWatch {
                 checking.set(false);
             }
             return true;
+        }
+
+        private void evaluate() {
+            // A supplier inside the bean can read a replicated field directly.
+            T value = remoteChecks != null ? query.get() : exits.watched(query.get());
+            if (done.test(value)) {
+                result.complete(value);
+            }
         }
 
         /** The caller's future, whose dependent stages run neither on the watch thread nor on the JDK's timeout thread. */

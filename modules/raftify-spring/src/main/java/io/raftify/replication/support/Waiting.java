@@ -1,5 +1,6 @@
 package io.raftify.replication.support;
 
+import io.raftify.client.AgentTraces;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -140,7 +141,7 @@ public final class Waiting {
                         promise.completeExceptionally(thrown);
                     }
                 },
-                executor != null ? executor : BESIDE);
+                AgentTraces.inCurrentTrace(executor != null ? executor : BESIDE));
     }
 
     public interface Action<T> {

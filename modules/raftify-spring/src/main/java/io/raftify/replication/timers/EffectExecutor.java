@@ -1,6 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
+import io.raftify.client.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.leadership.work.LeaderWork;
 import java.time.Duration;
@@ -50,8 +51,9 @@ final class EffectExecutor implements AutoCloseable {
     /** @param interruptAfter the effect's timeout, or more */
     void run(Effect effect, String key, Attempt attempt, Duration interruptAfter, Listener listener) {
         try {
-            workers.execute(() -> new Run((EffectThread) Thread.currentThread(), listener)
-                    .perform(effect, key, attempt, interruptAfter));
+            Runnable work = () -> new Run((EffectThread) Thread.currentThread(), listener)
+                    .perform(effect, key, attempt, interruptAfter);
+            workers.execute(() -> AgentTraces.runWithoutTrace(work));
         } catch (OutOfMemoryError noThread) {
             events.execute(() -> listener.ended(noThread, false));
         }
