@@ -40,6 +40,7 @@ class DocumentedSnippetsTests {
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/io/raftify/docs"),
             Path.of("../tests/raftify-system-tests/src/test/java/io/raftify/docs"),
+            Path.of("../tests/raftify-compatibility/src/test/stacks"),
             Path.of("../raftify-cli/src/test/java"),
             Path.of("../modules/raftify-coordination/src/test/java"),
             Path.of("../modules/raftify-spring/src/test/java"),

@@ -164,7 +164,7 @@ final class Workspace {
         return application;
     }
 
-    private static String maven(String name, Path directory, Path localRepository, String... arguments)
+    static String maven(String name, Path directory, Path localRepository, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(CHECKOUT.resolve("mvnw").toString(), "-B", "-ntp"));
         command.addAll(repositoryOptions(localRepository));

@@ -1,0 +1,35 @@
+package com.example.orders;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.springframework.context.event.EventListener;
+import org.springframework.modulith.events.ApplicationModuleListener;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.event.TransactionalEventListener;
+
+@Component
+public class Listeners {
+
+    private final CountDownLatch plain = new CountDownLatch(3);
+    private final CountDownLatch withFallback = new CountDownLatch(3);
+
+    @ApplicationModuleListener
+    void ofModule(Orders.Placed event) {
+        System.out.println("The module's listener was called.");
+    }
+
+    @TransactionalEventListener(fallbackExecution = true)
+    void withFallback(Orders.Placed event) {
+        withFallback.countDown();
+    }
+
+    @EventListener
+    void plain(Orders.Placed event) {
+        plain.countDown();
+    }
+
+    /** Whether the two listeners that need no transaction have received three events. */
+    public boolean awaitThree() throws InterruptedException {
+        return plain.await(1, TimeUnit.MINUTES) && withFallback.await(1, TimeUnit.MINUTES);
+    }
+}

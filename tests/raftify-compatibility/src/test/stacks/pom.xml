@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.1.3</version>
+    <relativePath/>
+  </parent>
+  <groupId>com.example</groupId>
+  <artifactId>stacks</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <!-- The module "pinned" is a template, which the tests fill in and build by itself. -->
+  <modules>
+    <module>google-cloud</module>
+    <module>immutables</module>
+    <module>jackson2</module>
+    <module>modulith</module>
+    <module>opentelemetry</module>
+    <module>security</module>
+    <module>spring-cloud</module>
+  </modules>
+  <dependencies>
+    <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-spring-boot-starter</artifactId>
+      <version>${raftify.version}</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <finalName>application</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>
