@@ -65,6 +65,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Other modules resolve this jar even in a build that compiles no tests. -->
+              <skip>false</skip>
               <includes>
                 <include>io/raftify/replication/encoding/SupportedValues*</include>
               </includes>

@@ -35,7 +35,7 @@ out_of_date() {
     -type f -newer "$built" 2>/dev/null | head -n 1)" ]
 }
 
-# Builds the module in directory $1 and the CLI.
+# Builds the module in directory $1 and the CLI. The Maven option $2 says what to skip of the tests.
 build() {
   if ! out_of_date "$1"; then
     return
@@ -43,8 +43,7 @@ build() {
   echo "Building the sample with ./mvnw (the first time this downloads what the build needs) …"
   mkdir -p "$here/target"
   local log="$here/target/build.log"
-  # Tests are compiled, since the drills are among them, but not run: that is what ./mvnw verify is for.
-  (cd "$root" && ./mvnw -B -ntp -pl "$1,raftify-cli" -am -DskipTests -Dspotless.check.skip=true package) >"$log" 2>&1 &
+  (cd "$root" && ./mvnw -B -ntp -pl "$1,raftify-cli" -am "$2" -Dspotless.check.skip=true package) >"$log" 2>&1 &
   local maven=$!
   trap 'kill "$maven" 2>/dev/null; exit 130' INT TERM
   local shown=0 lines
@@ -68,7 +67,8 @@ build() {
 
 # Builds and runs a drill of raftify-system-tests. Its libraries come from the sample's jar.
 drill() {
-  build tests/raftify-system-tests
+  # The drills are test classes, so the tests are compiled.
+  build tests/raftify-system-tests -DskipTests
   exec "$java" -Dloader.path="$root/tests/raftify-system-tests/target/test-classes,$root/modules/raftify-core/target/test-classes" \
     -Dloader.main=io.raftify.sample.drill.Drill \
     -Dsample.jar="$jar" -Dsample.work="$here/target/drills" -Draftify.program="$root/raftify-cli/raftify" \
