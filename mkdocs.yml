@@ -1,4 +1,5 @@
 # The manual as a site, with MkDocs 1.6 and its Material theme (conda-forge: mkdocs, mkdocs-material).
+#   ./mvnw -Papi -pl :raftify-compatibility -am -Dmaven.test.skip package    # optional: the Javadoc, which the site then includes
 #   mkdocs serve            # preview
 #   mkdocs build --strict   # write target/site, and fail on a broken link or an unlisted page
 site_name: raftify for Spring

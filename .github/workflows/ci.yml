@@ -50,9 +50,15 @@ jobs:
   manual:
     # The image of Ubuntu 26.04 has no conda.
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -B -Papi -pl :raftify-compatibility -am -Dmaven.test.skip package
       - run: |
           "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/mkdocs" --override-channels -c conda-forge mkdocs=1.6 mkdocs-material=9.7
           "$RUNNER_TEMP/mkdocs/bin/mkdocs" build --strict

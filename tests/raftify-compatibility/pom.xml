@@ -122,4 +122,53 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Writes the Javadoc of the supported types to target/api in the root, from where MkDocs copies it into the site. -->
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>api</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target name="api">
+                    <property name="api.root" location="${maven.multiModuleProjectDirectory}"/>
+                    <property name="api.sources" location="${project.build.directory}/api-sources.txt"/>
+                    <!-- Internal types share the packages of supported ones, so Javadoc gets single files. -->
+                    <copy file="supported-types.txt" tofile="${api.sources}" overwrite="true">
+                      <filterchain>
+                        <linecontainsregexp regexp="^io\.raftify\."/>
+                        <tokenfilter>
+                          <replacestring from="." to="/"/>
+                          <replaceregex pattern=".+" replace="**/src/main/java/\0.java"/>
+                        </tokenfilter>
+                      </filterchain>
+                    </copy>
+                    <delete dir="${api.root}/target/api" quiet="true"/>
+                    <javadoc destdir="${api.root}/target/api" classpathref="maven.test.classpath" encoding="UTF-8" access="protected"
+                             windowtitle="raftify for Spring" doctitle="The supported API of raftify for Spring"
+                             useexternalfile="true" failonerror="true">
+                      <sourcefiles>
+                        <fileset dir="${api.root}" includesfile="${api.sources}" excludes="**/target/**"/>
+                      </sourcefiles>
+                      <arg line="-quiet -notimestamp -Xdoclint:none"/>
+                    </javadoc>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
