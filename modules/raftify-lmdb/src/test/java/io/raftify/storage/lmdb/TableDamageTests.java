@@ -88,8 +88,10 @@ class TableDamageTests {
 
     @Test
     void damageBelowCachedBlocksChangesNoAnswerAndStopsTheNextMerge() throws IOException {
-        member.assertFilled(ROWS, 1);
-        member.assertFilled(ROWS, 1);
+        // Lookups in a row always cache their block. Scans do not, if the random checksums of two blocks collide.
+        for (int lookup = 0; lookup < 4; lookup++) {
+            assertThat(member.table("t").get(key(5))).isEqualTo(value(5, 1));
+        }
         flipInEveryBlock(file);
 
         assertThat(member.table("t").get(key(5))).isEqualTo(value(5, 1));
