@@ -1,7 +1,6 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.actuate.Readiness;
-import io.raftify.client.AgentTraces;
 import io.raftify.internal.StartupWait;
 import io.raftify.leadership.LeaderChanged;
 import io.raftify.leadership.MembersChanged;
@@ -12,6 +11,7 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.RepairEvent;
 import io.raftify.replication.HistoryGuard;
+import io.raftify.replication.events.UntracedPublisher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,23 +89,22 @@ final class MemberLifecycle
     /** Tells the application. */
     private final class Events implements RaftNodeListener {
 
+        private final UntracedPublisher publisher = new UntracedPublisher(context);
+
         @Override
         public void leaderChanged(long term, @Nullable String leaderId) {
-            publish(new LeaderChanged(term, leaderId, settings.nodeId().equals(leaderId)));
+            publisher.publishEvent(
+                    new LeaderChanged(term, leaderId, settings.nodeId().equals(leaderId)));
         }
 
         @Override
         public void membersChanged(Set<String> voters, Set<String> learners) {
-            publish(new MembersChanged(voters, learners));
+            publisher.publishEvent(new MembersChanged(voters, learners));
         }
 
         @Override
         public void repairChanged(RepairEvent event) {
-            publish(event);
-        }
-
-        private void publish(Object event) {
-            AgentTraces.runWithoutTrace(() -> context.publishEvent(event));
+            publisher.publishEvent(event);
         }
     }
 
