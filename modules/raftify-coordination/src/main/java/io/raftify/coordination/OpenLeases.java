@@ -1,6 +1,5 @@
 package io.raftify.coordination;
 
-import io.raftify.client.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import java.util.EnumMap;
 import java.util.List;
@@ -69,7 +68,7 @@ final class OpenLeases {
         try {
             callbacks.execute(() -> {
                 try {
-                    AgentTraces.runWithoutTrace(callback);
+                    callback.run();
                 } catch (RuntimeException | Error failure) {
                     log.warn("The onLost callback of {} failed", lease, failure);
                 }
