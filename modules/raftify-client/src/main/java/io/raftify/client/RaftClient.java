@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.raftify.client.tracing.AgentTraces;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.RaftServiceGrpc;

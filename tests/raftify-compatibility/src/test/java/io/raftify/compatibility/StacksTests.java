@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +39,8 @@ class StacksTests {
     private static final String REFRESHED = "A refresh has changed the settings";
     private static final String PART_OF_BUILD = "a change of one counts as another build";
 
+    private static final AtomicInteger TESTS = new AtomicInteger();
+
     private final List<StackProcess> processes = new ArrayList<>();
 
     @TempDir
@@ -52,7 +55,8 @@ class StacksTests {
 
     @BeforeEach
     void nameLogs(TestInfo info) {
-        test = info.getTestMethod().orElseThrow().getName();
+        // The rows of a parameterized test share its method.
+        test = info.getTestMethod().orElseThrow().getName() + "-" + TESTS.incrementAndGet();
     }
 
     @AfterEach

@@ -1,6 +1,6 @@
 package io.raftify.replication.events;
 
-import io.raftify.client.AgentTraces;
+import io.raftify.client.tracing.AgentTraces;
 import io.raftify.replication.support.FailureLog;
 import java.lang.reflect.Method;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.raftify.replication.events;
 
-import io.raftify.client.AgentTraces;
+import io.raftify.client.tracing.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OverloadedException;

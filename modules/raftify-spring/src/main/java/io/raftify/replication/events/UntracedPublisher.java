@@ -1,6 +1,6 @@
 package io.raftify.replication.events;
 
-import io.raftify.client.AgentTraces;
+import io.raftify.client.tracing.AgentTraces;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Publishes events that no caller has caused, such as a change of the leader. Their listeners run outside every trace. */

@@ -1,6 +1,6 @@
 package io.raftify.replication.support;
 
-import io.raftify.client.AgentTraces;
+import io.raftify.client.tracing.AgentTraces;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;

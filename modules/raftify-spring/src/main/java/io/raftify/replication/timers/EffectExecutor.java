@@ -1,7 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.annotation.Attempt;
-import io.raftify.client.AgentTraces;
+import io.raftify.client.tracing.AgentTraces;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.leadership.work.LeaderWork;
 import java.time.Duration;

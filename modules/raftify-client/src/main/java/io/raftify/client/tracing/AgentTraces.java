@@ -1,4 +1,4 @@
-package io.raftify.client;
+package io.raftify.client.tracing;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
