@@ -127,6 +127,14 @@
     <profile>
       <!-- Writes the Javadoc of the supported types to target/api in the root, from where MkDocs copies it into the site. -->
       <id>api</id>
+      <dependencies>
+        <dependency>
+          <!-- A supported type imports this optional library. -->
+          <groupId>org.springframework.security</groupId>
+          <artifactId>spring-security-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
