@@ -1,8 +1,10 @@
 package io.raftify.autoconfigure;
 
+import java.util.Map;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Keeps an application with a member running even if it has no web server, unless it sets {@code spring.main.keep-alive=false}. This is
@@ -13,14 +15,21 @@ final class MemberKeepAlive implements ApplicationListener<ApplicationContextIni
     /** Only Spring Cloud's bootstrap context has this property source. That context sees none of the application's own files. */
     private static final String BOOTSTRAP = "bootstrap";
 
+    private static final String KEEP_ALIVE = "spring.main.keep-alive";
+    private static final String SOURCE = "raftifyKeepAlive";
+
     @Override
     public void onApplicationEvent(ApplicationContextInitializedEvent event) {
         ConfigurableEnvironment environment = event.getApplicationContext().getEnvironment();
         boolean hasMember = !environment.getPropertySources().contains(BOOTSTRAP)
                 && !isFalse(environment, "raftify.enabled")
                 && !OnClientCondition.isClient(environment);
-        if (hasMember && !isFalse(environment, "spring.main.keep-alive")) {
+        if (hasMember && !isFalse(environment, KEEP_ALIVE)) {
             event.getSpringApplication().setKeepAlive(true);
+            // Spring Boot has read the property by now, but the application may still read it.
+            if (!environment.containsProperty(KEEP_ALIVE)) {
+                environment.getPropertySources().addLast(new MapPropertySource(SOURCE, Map.of(KEEP_ALIVE, "true")));
+            }
         }
     }
 

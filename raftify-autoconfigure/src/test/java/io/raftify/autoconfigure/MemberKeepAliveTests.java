@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 /** A configuration server adds its properties in an initializer, after Spring Boot has read those of {@code spring.main}. */
@@ -20,6 +21,16 @@ class MemberKeepAliveTests {
         assertThat(staysAlive("remote", Map.of())).isTrue();
         assertThat(staysAlive("remote", Map.of("spring.main.keep-alive", "true")))
                 .isTrue();
+    }
+
+    @Test
+    void memberCanReadThatItStaysAlive() {
+        SpringApplication application = new SpringApplication(Application.class);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        try (ConfigurableApplicationContext context = application.run()) {
+            assertThat(context.getEnvironment().getProperty("spring.main.keep-alive"))
+                    .isEqualTo("true");
+        }
     }
 
     @Test
