@@ -9,6 +9,11 @@
   <artifactId>opentelemetry</artifactId>
   <dependencies>
     <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-coordination</artifactId>
+      <version>${raftify.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>

@@ -60,7 +60,7 @@ final class LockClient implements AutoCloseable {
     private final RequestLimit limit;
     private final LeaseRenewal renewal;
     private final LocalQueues queues = new LocalQueues();
-    private final OpenLeases leases = new OpenLeases();
+    private final OpenLeases leases;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger releasing = new AtomicInteger();
     private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
@@ -75,11 +75,12 @@ final class LockClient implements AutoCloseable {
     }
 
     LockClient(LockTable table, Claims claims, Origin origin) {
-        this(table, claims, origin, RequestLimit.WAIT_AND_ELECTION);
+        this(table, claims, origin, RequestLimit.WAIT_AND_ELECTION, new OpenLeases(Runnable::run));
     }
 
-    LockClient(LockTable table, Claims claims, Origin origin, RequestLimit limit) {
+    LockClient(LockTable table, Claims claims, Origin origin, RequestLimit limit, OpenLeases leases) {
         this.limit = limit;
+        this.leases = leases;
         this.table = table;
         this.claims = claims;
         this.origin = origin;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -25,12 +26,15 @@ final class OpenLeases {
     private final Set<HeldLease> leases = ConcurrentHashMap.newKeySet();
     private final List<Runnable> checks = new CopyOnWriteArrayList<>();
     private final ThreadPoolExecutor callbacks;
+    private final Executor outsideTraces;
     private final AtomicBoolean dropping = new AtomicBoolean();
 
     private final Map<LossCause, Long> losses = new EnumMap<>(LossCause.class);
     private final Map<LossCause, Long> warnedAt = new EnumMap<>(LossCause.class);
 
-    OpenLeases() {
+    /** @param outsideTraces runs a task on the current thread, without the trace of the thread that noticed the loss */
+    OpenLeases(Executor outsideTraces) {
+        this.outsideTraces = outsideTraces;
         DaemonThreads threads =
                 DaemonThreads.numbered("raftify-lease-callback-", 1).forApplicationCode();
         callbacks = new ThreadPoolExecutor(
@@ -68,7 +72,7 @@ final class OpenLeases {
         try {
             callbacks.execute(() -> {
                 try {
-                    callback.run();
+                    outsideTraces.execute(callback);
                 } catch (RuntimeException | Error failure) {
                     log.warn("The onLost callback of {} failed", lease, failure);
                 }

@@ -6,6 +6,7 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.raftify.actuate.LockMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
+import io.raftify.client.tracing.AgentTraces;
 import io.raftify.clientmode.RaftifyClientAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
@@ -97,7 +98,7 @@ public final class RaftifyCoordinationAutoConfiguration extends CoordinationStat
             case PREVIEW_4 -> LockClient.RequestLimit.WAIT;
             case PREVIEW_5 -> LockClient.RequestLimit.WAIT_AND_ELECTION;
         };
-        return new LockClient(table, claims, origin, limit);
+        return new LockClient(table, claims, origin, limit, new OpenLeases(AgentTraces::runWithoutTrace));
     }
 
     @Bean

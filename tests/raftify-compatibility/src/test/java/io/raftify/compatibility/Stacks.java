@@ -54,6 +54,7 @@ final class Stacks {
                         "raftify-autoconfigure",
                         "modules/raftify-asm",
                         "modules/raftify-client",
+                        "modules/raftify-coordination",
                         "modules/raftify-core",
                         "modules/raftify-jraft",
                         "modules/raftify-lmdb",

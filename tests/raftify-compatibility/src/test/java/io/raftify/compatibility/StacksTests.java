@@ -239,6 +239,7 @@ class StacksTests {
                     .extracting(StackProcess::awaitResult)
                     .containsOnly("200 calls had a trace, and 0 stages had another.");
             await().atMost(StackProcess.TIMEOUT).until(() -> count("An effect ran", members) >= 800);
+            await().atMost(StackProcess.TIMEOUT).until(() -> count("A callback ran", members) == 2);
             assertThat(count("A listener ran", members)).isPositive();
             assertThat(count("in an unrelated trace", members)).isZero();
             await().atMost(StackProcess.TIMEOUT).until(() -> exports.contains("/v1/traces"));

@@ -5,7 +5,7 @@ import io.raftify.annotation.LeaderEffect;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Effects and listeners belong to no caller's trace. */
+/** Effects, listeners and the callbacks of leases belong to no caller's trace. */
 @Component
 public class Background {
 
@@ -17,6 +17,10 @@ public class Background {
     @EventListener
     void added(Jobs.Added event) {
         System.out.println("A listener ran " + describeTrace());
+    }
+
+    static void leaseLost() {
+        System.out.println("A callback ran " + describeTrace());
     }
 
     private static String describeTrace() {

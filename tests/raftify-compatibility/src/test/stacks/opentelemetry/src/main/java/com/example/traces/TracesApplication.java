@@ -4,8 +4,12 @@ import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.context.Scope;
+import io.raftify.coordination.Lease;
+import io.raftify.coordination.RaftLocks;
 import io.raftify.node.ProposalRejectedException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.springframework.boot.CommandLineRunner;
@@ -28,9 +32,10 @@ public class TracesApplication {
     }
 
     @Bean
-    CommandLineRunner call(Jobs jobs) {
+    CommandLineRunner call(Jobs jobs, RaftLocks locks) {
         return arguments -> {
             open(jobs);
+            loseALease(locks);
             List<Thread> callers = IntStream.range(0, CALLERS)
                     .mapToObj(caller -> new Thread(() -> callRepeatedly(jobs)))
                     .toList();
@@ -40,6 +45,23 @@ public class TracesApplication {
             }
             System.out.println("Result: " + traced + " calls had a trace, and " + unrelated + " stages had another.");
         };
+    }
+
+    /** The second callback is registered after the loss, so a thread with a trace hands it over. */
+    private static void loseALease(RaftLocks locks) throws InterruptedException {
+        Duration minute = Duration.ofMinutes(1);
+        Lease lease = locks.acquire("export", minute, minute).orElseThrow();
+        CountDownLatch lost = new CountDownLatch(1);
+        lease.onLost(lost::countDown);
+        lease.limitHoldTime(Duration.ofMillis(1));
+        lost.await();
+        Span span = GlobalOpenTelemetry.getTracer("test").spanBuilder("export").startSpan();
+        try (lease;
+                Scope scope = span.makeCurrent()) {
+            lease.onLost(Background::leaseLost);
+        } finally {
+            span.end();
+        }
     }
 
     private void callRepeatedly(Jobs jobs) {
