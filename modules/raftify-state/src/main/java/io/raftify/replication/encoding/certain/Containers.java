@@ -27,15 +27,14 @@ final class Containers {
     private static final Set<Class<?>> IMMUTABLE = classesOf(
             List.of(), List.of(0), List.of(0, 1, 2), Set.of(), Set.of(0), Map.of(), Map.of(0, 0), Map.of(0, 0, 1, 1));
 
-    /** Kotlin's {@code listOf} returns three of these, and a stored map hands out the lists of a class as unmodifiable ones. */
+    /** Kotlin's {@code listOf} returns three of these. An unmodifiable view is missing, because it can hide a list of the application. */
     private static final Set<Class<?>> LISTS = classesOf(
             List.of(),
             List.of(0),
             new ArrayList<>(),
             Arrays.asList(0, 1),
             Collections.emptyList(),
-            Collections.singletonList(0),
-            Collections.unmodifiableList(new ArrayList<>()));
+            Collections.singletonList(0));
 
     private static final Set<Class<?>> SETS =
             classesOf(Set.of(), Set.of(0), new HashSet<>(), new LinkedHashSet<>(), Collections.emptySet());

@@ -16,6 +16,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,10 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.RandomAccess;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +92,27 @@ class CertainValuesTests {
             assertThat(isCertain(new Order(new UUID(1, 2), Instant.EPOCH, Status.OPEN, null, lines)))
                     .isTrue();
         }
+    }
+
+    @Test
+    void listBehindAnUnmodifiableViewIsUnknownAndIsNotRead() {
+        AtomicInteger reads = new AtomicInteger();
+        class Numbering extends AbstractList<Integer> implements RandomAccess {
+            @Override
+            public Integer get(int index) {
+                return reads.incrementAndGet();
+            }
+
+            @Override
+            public int size() {
+                return 2;
+            }
+        }
+        List<Integer> view = Collections.unmodifiableList(new Numbering());
+
+        assertThat(isCertain(forClassWithGenerics(List.class, Integer.class), view))
+                .isFalse();
+        assertThat(reads).hasValue(0);
     }
 
     @Test
