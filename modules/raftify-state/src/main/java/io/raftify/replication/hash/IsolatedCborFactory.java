@@ -20,25 +20,17 @@ final class IsolatedCborFactory extends CBORFactory {
 
     private static final long serialVersionUID = 1L;
 
-    /** A table overflows only with more than 500 names. A shorter value cannot have that many, and is read faster without a table. */
-    private static final int BYTES_OF_AN_OVERFLOW = 1024;
-
-    private static final int NO_FEATURES = 0;
-
     private static final Method CREATE_SEEDED_TABLE = findCreateSeededTable();
 
     @Override
     protected CBORParser _createParser(
             ObjectReadContext reading, IOContext context, byte[] bytes, int offset, int length) {
-        ByteQuadsCanonicalizer names = length < BYTES_OF_AN_OVERFLOW
-                ? _byteSymbolCanonicalizer.makeChildOrPlaceholder(NO_FEATURES)
-                : newTable().makeChild(_factoryFeatures);
         return new CBORParser(
                 reading,
                 context,
                 reading.getStreamReadFeatures(_streamReadFeatures),
                 reading.getFormatReadFeatures(_formatReadFeatures),
-                names,
+                newTable().makeChild(_factoryFeatures),
                 /* in= */ null,
                 bytes,
                 offset,

@@ -1,6 +1,7 @@
 package io.raftify.replication.hash;
 
 import java.util.Arrays;
+import java.util.OptionalLong;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -23,6 +24,12 @@ public final class TreeHash {
     private TreeHash() {}
 
     public static long of(byte[] value) {
+        OptionalLong plain = PlainTree.hash(value, CBOR.streamReadConstraints());
+        return plain.isPresent() ? plain.getAsLong() : parsed(value);
+    }
+
+    /** Defines the hash of every input. */
+    static long parsed(byte[] value) {
         try (JsonParser parser = CBOR.createParser(ObjectReadContext.empty(), value)) {
             return of(parser, parser.nextToken());
         } catch (JacksonException beyondTheParsersLimits) {
@@ -41,8 +48,7 @@ public final class TreeHash {
             case START_OBJECT -> {
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
                     long name = ofText(parser.currentName());
-                    long field = of(parser, parser.nextToken());
-                    hash += field == NULL ? 0 : mix(name, field);
+                    hash += ofField(name, of(parser, parser.nextToken()));
                 }
             }
             case VALUE_NULL -> hash = NULL;
@@ -56,11 +62,24 @@ public final class TreeHash {
     /** The text of a floating-point number depends on the Java version. */
     private static long ofNumber(Number number) {
         if (number instanceof Integer || number instanceof Long) {
-            return mix(1, number.longValue());
+            return ofInteger(number.longValue());
         }
         return number instanceof Float || number instanceof Double
-                ? mix(2, Double.doubleToLongBits(number.doubleValue()))
+                ? ofFloatingPoint(number.doubleValue())
                 : ofText(number.toString());
+    }
+
+    static long ofInteger(long number) {
+        return mix(1, number);
+    }
+
+    static long ofFloatingPoint(double number) {
+        return mix(2, Double.doubleToLongBits(number));
+    }
+
+    /** What a field or a map entry adds to the hash of its object. */
+    static long ofField(long name, long value) {
+        return value == NULL ? 0 : mix(name, value);
     }
 
     public static long ofText(String text) {
@@ -73,11 +92,16 @@ public final class TreeHash {
 
     /** For bytes that are not parsed. */
     public static long ofBytes(byte[] bytes) {
+        return ofBytes(bytes, 0, bytes.length);
+    }
+
+    /** Equals {@link #ofText} if the bytes are ASCII. */
+    static long ofBytes(byte[] bytes, int start, int end) {
         long hash = 1;
-        for (byte each : bytes) {
-            hash = hash * 0x100000001B3L + each;
+        for (int i = start; i < end; i++) {
+            hash = hash * 0x100000001B3L + bytes[i];
         }
-        return mix(hash, bytes.length);
+        return mix(hash, end - start);
     }
 
     public static long mix(long hash, long next) {

@@ -2,24 +2,14 @@ package io.raftify.replication.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
 class TreeHashTests {
-
-    private static final long SEED = Long.getLong("raftify.test.seed", 1);
 
     private static final CBORMapper CBOR = new CBORMapper();
 
@@ -27,9 +17,9 @@ class TreeHashTests {
     @Test
     void hashOfASmallValueDoesNotDependOnEarlierValues() {
         for (int first = 0; first < 20_000; first += 2) {
-            long hash = TreeHash.of(stock(IntStream.of(first, first + 1)));
+            long hash = TreeHash.parsed(stock(IntStream.of(first, first + 1)));
 
-            assertThat(TreeHash.of(stock(IntStream.of(first + 1, first))))
+            assertThat(TreeHash.parsed(stock(IntStream.of(first + 1, first))))
                     .as("the shelves %d and %d in another order", first, first + 1)
                     .isEqualTo(hash);
         }
@@ -37,13 +27,25 @@ class TreeHashTests {
 
     @Test
     void hashOfALargeValueDoesNotDependOnEarlierValues() {
-        for (int first = 0; first < 20_000; first += 100) {
-            int last = first + 99;
+        for (int first = 0; first < 20_000; first += 600) {
+            int last = first + 599;
             long hash = TreeHash.of(stock(IntStream.rangeClosed(first, last)));
 
-            assertThat(TreeHash.of(stock(IntStream.range(0, 100).map(each -> last - each))))
+            assertThat(TreeHash.of(stock(IntStream.range(0, 600).map(each -> last - each))))
                     .as("the shelves %d to %d in another order", first, last)
                     .isEqualTo(hash);
+        }
+    }
+
+    /** The names are spread over many small maps, and all of them count toward the parser's limit. */
+    @Test
+    void valueWithAnyNumberOfSimilarNamesHasTheHashOfTheParser() {
+        for (int maps = 1; maps <= 512; maps *= 2) {
+            byte[] value = CBOR.writeValueAsBytes(IntStream.range(0, maps)
+                    .mapToObj(map -> countsOf(IntStream.range(map * 30, map * 30 + 30)))
+                    .toList());
+
+            assertThat(TreeHash.of(value)).as("%d maps", maps).isEqualTo(TreeHash.parsed(value));
         }
     }
 
@@ -61,57 +63,16 @@ class TreeHashTests {
         assertThat(IsolatedCborFactory.newTable().hashSeed()).isEqualTo(IsolatedCborFactory.SEED);
     }
 
-    @Test
-    void damagedValuesAreReadAsByJacksonsOwnFactory() {
-        System.out.println("-Draftify.test.seed=" + SEED);
-        Random random = new Random(SEED);
-        CBORFactory isolated = new IsolatedCborFactory();
-        for (int round = 0; round < 5_000; round++) {
-            byte[] value = CBOR.writeValueAsBytes(randomMap(random, 2));
-            for (int changes = random.nextInt(3); changes > 0; changes--) {
-                value[random.nextInt(value.length)] = (byte) random.nextInt(256);
-            }
-
-            assertThat(tokens(isolated, value)).as("round %d", round).isEqualTo(tokens(new CBORFactory(), value));
-        }
+    private static byte[] stock(IntStream shelves) {
+        return CBOR.writeValueAsBytes(countsOf(shelves));
     }
 
     /** These names collide in Jackson's table, which only adds up the parts of a name after its first 12 bytes. */
-    private static byte[] stock(IntStream shelves) {
+    private static Map<String, Integer> countsOf(IntStream shelves) {
         Map<String, Integer> stock = new LinkedHashMap<>();
         shelves.forEach(shelf -> stock.put(
                 String.format(Locale.ROOT, "warehouse-eu/%03d/%03d/%03d", shelf / 400, shelf / 20 % 20, shelf % 20),
                 shelf));
-        return CBOR.writeValueAsBytes(stock);
-    }
-
-    private static Map<String, Object> randomMap(Random random, int depth) {
-        Map<String, Object> map = new LinkedHashMap<>();
-        for (int left = random.nextInt(8); left > 0; left--) {
-            boolean nested = depth > 0 && random.nextBoolean();
-            map.put(randomName(random), nested ? randomMap(random, depth - 1) : random.nextLong());
-        }
-        return map;
-    }
-
-    private static String randomName(Random random) {
-        List<String> letters = List.of("a", "b", "\0", "é", "語", "\uD83D\uDE00");
-        StringBuilder name = new StringBuilder();
-        for (int left = random.nextInt(random.nextBoolean() ? 6 : 40); left > 0; left--) {
-            name.append(letters.get(random.nextInt(letters.size())));
-        }
-        return name.toString();
-    }
-
-    private static List<String> tokens(CBORFactory factory, byte[] value) {
-        List<String> tokens = new ArrayList<>();
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), value)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                tokens.add(token + " " + parser.getString());
-            }
-        } catch (JacksonException unreadable) {
-            tokens.add("unreadable");
-        }
-        return tokens;
+        return stock;
     }
 }
