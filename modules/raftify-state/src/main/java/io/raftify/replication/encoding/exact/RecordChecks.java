@@ -1,14 +1,10 @@
 package io.raftify.replication.encoding.exact;
 
-import io.raftify.replication.bytecode.ConstructorCode;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.types.ClassModel;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -31,16 +27,6 @@ import tools.jackson.databind.module.SimpleModule;
  */
 @NullMarked
 public final class RecordChecks {
-
-    /** Whether the constructor of a record is known to keep its components, unless they {@link #mayBeReplaced}. */
-    private static final ClassValue<Boolean> KEEPS_COMPONENTS = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> record) {
-            ClassModel model = ClassModel.of(record);
-            Constructor<?> canonical = model.constructor();
-            return canonical != null && ConstructorCode.conditionsOf(canonical, model.components()) != null;
-        }
-    };
 
     private RecordChecks() {}
 
@@ -75,7 +61,7 @@ public final class RecordChecks {
      * @throws UnfitValueException if it does not
      */
     public static void afterReading(Object record, @Nullable Object[] stored) {
-        if (KEEPS_COMPONENTS.get(record.getClass()) && !mayBeReplaced(stored)) {
+        if (RecordConstructor.of(record.getClass()).certainlyKeeps(stored)) {
             return;
         }
         ClassModel model = ClassModel.of(record.getClass());
@@ -90,16 +76,6 @@ public final class RecordChecks {
     /** Applies {@link #afterReading} to every record that a mapper deserializes. */
     public static JacksonModule module() {
         return new SimpleModule("raftify-records").setDeserializerModifier(new CheckedRecords());
-    }
-
-    /** A constructor may replace a null by a default. Its copy of a set or a map can join keys that a comparator tells apart. */
-    private static boolean mayBeReplaced(@Nullable Object[] components) {
-        for (Object component : components) {
-            if (component == null || component instanceof Set<?> || component instanceof Map<?, ?>) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static @Nullable Object[] componentsOf(ClassModel model, Object record) {
