@@ -29,20 +29,28 @@ final class Block {
     private static final int LOW_LENGTH_AT = 24;
     private static final int HIGH_LENGTH_AT = 26;
 
+    /** Too small for any block, so the block gets an array of its own. */
+    static final byte[] NO_BUFFER = {};
+
     private final byte[] encoded;
     private final ByteBuffer bytes;
+
+    /** Whether the array is a reader's buffer, which may be longer than the block, and which the next read overwrites. */
+    private final boolean borrowed;
 
     /** The offset of each row and then the end; null unless the block is {@link #indexed}. */
     private final int @Nullable [] offsets;
 
     private Block(byte[] encoded) {
-        this(encoded, null);
+        this(ByteBuffer.wrap(encoded), /* borrowed= */ false, null);
     }
 
-    private Block(byte[] encoded, int @Nullable [] offsets) {
-        this.encoded = encoded;
+    @SuppressWarnings("ByteBufferBackingArray") // Every block begins at the start of its array.
+    private Block(ByteBuffer bytes, boolean borrowed, int @Nullable [] offsets) {
+        this.encoded = bytes.array();
+        this.bytes = bytes;
+        this.borrowed = borrowed;
         this.offsets = offsets;
-        this.bytes = ByteBuffer.wrap(encoded);
     }
 
     /** Encodes the blocks of one transaction. */
@@ -61,20 +69,27 @@ final class Block {
                     .put(low)
                     .put(high)
                     .put(content);
-            bytes.putInt(0, checksumOf(encoded));
+            bytes.putInt(0, checksumOf(encoded, encoded.length));
             return new Block(encoded);
         }
     }
 
     /** Reads and verifies the block that covers a key. */
     static Block read(BlockFile file, Path path, long generation, byte[] key) throws IOException {
-        Map.Entry<byte[], byte[]> found = file.ceiling(key);
+        return read(file, path, generation, key, NO_BUFFER);
+    }
+
+    /** The result may be in the buffer. It is then valid only until the buffer is used again; see {@link #owned}. */
+    @SuppressWarnings("ByteBufferBackingArray") // As above.
+    static Block read(BlockFile file, Path path, long generation, byte[] key, byte[] buffer) throws IOException {
+        Map.Entry<byte[], ByteBuffer> found = file.ceiling(key, buffer);
         if (found == null) {
             throw new DamagedTablesException(path, "a block is missing");
         }
-        byte[] value = found.getValue();
-        Block block = new Block(value);
-        if (value.length < HEADER_BYTES || block.checksum() != checksumOf(value)) {
+        byte[] value = found.getValue().array();
+        int length = found.getValue().limit();
+        Block block = new Block(found.getValue(), value == buffer, null);
+        if (length < HEADER_BYTES || block.checksum() != checksumOf(value, length)) {
             throw new DamagedTablesException(path, "a block does not match its checksum");
         }
         if (block.bytes.getLong(GENERATION_AT) != generation) {
@@ -97,15 +112,15 @@ final class Block {
     static @Nullable Block intact(byte[] value, long generation) {
         Block block = new Block(value);
         return value.length >= HEADER_BYTES
-                        && block.checksum() == checksumOf(value)
+                        && block.checksum() == checksumOf(value, value.length)
                         && block.bytes.getLong(GENERATION_AT) == generation
                 ? block
                 : null;
     }
 
-    private static int checksumOf(byte[] block) {
+    private static int checksumOf(byte[] block, int length) {
         CRC32C checksum = new CRC32C();
-        checksum.update(block, Integer.BYTES, block.length - Integer.BYTES);
+        checksum.update(block, Integer.BYTES, length - Integer.BYTES);
         return (int) checksum.getValue();
     }
 
@@ -117,6 +132,16 @@ final class Block {
         return bytes.getLong(SEQUENCE_AT);
     }
 
+    /** The same block in an array that never changes. */
+    Block owned() {
+        return borrowed ? new Block(Arrays.copyOf(encoded, length())) : this;
+    }
+
+    int length() {
+        return bytes.limit();
+    }
+
+    /** Only for a block that was read without a buffer, or is {@link #owned}. */
     byte[] encoded() {
         return encoded;
     }
@@ -126,11 +151,11 @@ final class Block {
     }
 
     byte[] low() {
-        return Arrays.copyOfRange(encoded(), HEADER_BYTES, highAt());
+        return Arrays.copyOfRange(encoded, HEADER_BYTES, highAt());
     }
 
     byte[] high() {
-        return Arrays.copyOfRange(encoded(), highAt(), start());
+        return Arrays.copyOfRange(encoded, highAt(), start());
     }
 
     boolean covers(byte[] key) {
@@ -150,7 +175,7 @@ final class Block {
         for (int row = 0; row < rows; row++) {
             found[row + 1] = Row.after(bytes, found[row]);
         }
-        return new Block(encoded, found);
+        return new Block(bytes, borrowed, found);
     }
 
     /** The size of its arrays. */
@@ -202,7 +227,7 @@ final class Block {
 
     private int compare(int at, byte[] key) {
         int from = at + Row.HEADER_BYTES;
-        return Arrays.compareUnsigned(encoded(), from, from + Row.keyLength(bytes, at), key, 0, key.length);
+        return Arrays.compareUnsigned(encoded, from, from + Row.keyLength(bytes, at), key, 0, key.length);
     }
 
     byte @Nullable [] get(byte[] key) {

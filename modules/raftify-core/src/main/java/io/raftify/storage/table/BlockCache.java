@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,8 @@ final class BlockCache {
     private static final long CLOSED = Long.MAX_VALUE;
 
     private final long maxBytes;
-    private final BlockScan.Blocks file;
+    private final int blockBytes;
+    private final Source file;
     private final AtomicReference<Version> current = new AtomicReference<>(new Version(0));
 
     /**
@@ -47,48 +49,57 @@ final class BlockCache {
      */
     private final int[] recentReads = new int[RECENT_READS];
 
-    BlockCache(BlockScan.Blocks file) {
-        this(file, MAX_BYTES);
+    /** Reads and verifies the block that covers a key. The result may be in the buffer. */
+    @FunctionalInterface
+    interface Source {
+        Block covering(byte[] key, byte[] buffer) throws IOException;
     }
 
-    BlockCache(BlockScan.Blocks file, long maxBytes) {
+    /** @param blockBytes the size of an ordinary block */
+    BlockCache(Source file, int blockBytes) {
+        this(file, blockBytes, MAX_BYTES);
+    }
+
+    BlockCache(Source file, int blockBytes, long maxBytes) {
         this.file = file;
+        this.blockBytes = blockBytes;
         this.maxBytes = maxBytes;
     }
 
     /** @param sequence of the file's last transaction, as it was before this call */
     Block covering(byte[] key, long sequence) throws IOException {
+        return lookUp(key, sequence, Block::owned);
+    }
+
+    /** The value of a row. Unlike {@link #covering}, it needs no array for a block that is not worth caching. */
+    byte @Nullable [] get(byte[] key, long sequence) throws IOException {
+        return lookUp(key, sequence, block -> block.get(key));
+    }
+
+    /** @param use must not let the block escape, unless it is {@linkplain Block#owned owned} */
+    private <T extends @Nullable Object> T lookUp(byte[] key, long sequence, Function<Block, T> use)
+            throws IOException {
         Version version = latest();
         if (version.sequence < sequence) {
             current.updateAndGet(known -> known.sequence < sequence ? new Version(sequence) : known);
             version = latest();
         }
         if (version.sequence != sequence) {
-            return file.covering(key);
+            return use.apply(file.covering(key, Block.NO_BUFFER));
         }
         Block cached = version.find(key);
-        return cached != null ? cached : read(key, version);
+        if (cached != null) {
+            return use.apply(cached);
+        }
+        Reader reader = version.takeReader();
+        T result = use.apply(reader.read(key, version));
+        // After a failure, the reader is dropped, because its buffer may no longer hold its last block.
+        version.idleReader.set(reader);
+        return result;
     }
 
     private Version latest() {
         return Objects.requireNonNull(current.get());
-    }
-
-    private Block read(byte[] key, Version version) throws IOException {
-        LastRead last = version.last;
-        Block block = last.get();
-        boolean inDemand;
-        if (block != null && block.covers(key)) {
-            inDemand = ++last.reuses >= REUSES_TO_ADD;
-        } else {
-            block = file.covering(key);
-            version.last = new LastRead(block);
-            inDemand = isReadAgain(block);
-        }
-        if (inDemand && block.encoded().length <= maxBytes / LARGEST_SHARE && version.admits()) {
-            version.add(new CachedBlock(block.indexed()));
-        }
-        return block;
     }
 
     private boolean isReadAgain(Block block) {
@@ -103,17 +114,34 @@ final class BlockCache {
         current.set(new Version(CLOSED));
     }
 
-    /**
-     * The block that was read last, whatever its size. A command often looks a key up twice, and the block of a large row covers all absent
-     * keys around that row.
-     */
-    private static final class LastRead extends WeakReference<@Nullable Block> {
+    /** Reads the blocks that are not cached. Only the thread that has {@linkplain Version#takeReader taken} it may use it. */
+    private final class Reader {
 
-        /** Only a hint, so threads may lose an update. */
-        int reuses;
+        private final byte[] buffer = new byte[blockBytes];
 
-        LastRead(@Nullable Block block) {
-            super(block);
+        /**
+         * The block that was read last, whatever its size. A command often looks a key up twice, and the block of a large row covers all
+         * absent keys around that row.
+         */
+        private WeakReference<@Nullable Block> last = new WeakReference<>(null);
+
+        private int reuses;
+
+        Block read(byte[] key, Version version) throws IOException {
+            Block block = last.get();
+            boolean inDemand;
+            if (block != null && block.covers(key)) {
+                inDemand = ++reuses >= REUSES_TO_ADD;
+            } else {
+                block = file.covering(key, buffer);
+                last = new WeakReference<>(block);
+                reuses = 0;
+                inDemand = isReadAgain(block);
+            }
+            if (inDemand && block.length() <= maxBytes / LARGEST_SHARE && version.admits()) {
+                version.add(new CachedBlock(block.owned().indexed()));
+            }
+            return block;
         }
     }
 
@@ -126,7 +154,7 @@ final class BlockCache {
 
         final long sequence;
 
-        volatile LastRead last = new LastRead(null);
+        final AtomicReference<@Nullable Reader> idleReader = new AtomicReference<>();
 
         private final SortedBlocks blocks = new SortedBlocks();
 
@@ -141,6 +169,11 @@ final class BlockCache {
 
         Version(long sequence) {
             this.sequence = sequence;
+        }
+
+        Reader takeReader() {
+            Reader idle = idleReader.getAndSet(null);
+            return idle != null ? idle : new Reader();
         }
 
         @Nullable Block find(byte[] key) {

@@ -1,6 +1,7 @@
 package io.raftify.storage.table;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -14,6 +15,16 @@ public interface BlockFile extends AutoCloseable {
 
     /** The first entry whose key is not less than the given one, as unsigned bytes; null if there is none. */
     Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] key) throws IOException;
+
+    /**
+     * As {@link #ceiling(byte[])}, but may copy the value into the buffer instead of allocating an array for it.
+     *
+     * @return an entry whose value begins at the start of its array, and ends at its limit
+     */
+    default Map.@Nullable Entry<byte[], ByteBuffer> ceiling(byte[] key, byte[] buffer) throws IOException {
+        Map.Entry<byte[], byte[]> found = ceiling(key);
+        return found == null ? null : Map.entry(found.getKey(), ByteBuffer.wrap(found.getValue()));
+    }
 
     /**
      * Commits one transaction, which every later read sees.

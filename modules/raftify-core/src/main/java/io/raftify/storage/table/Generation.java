@@ -28,7 +28,7 @@ final class Generation implements AutoCloseable {
     private final long id;
     private final Path path;
     private final BlockFile file;
-    private final BlockCache cache = new BlockCache(this::covering);
+    private final BlockCache cache;
     private final List<PinnedView> views = new CopyOnWriteArrayList<>();
 
     /** Fair, so that a long merge lets others in between its transactions. */
@@ -52,6 +52,7 @@ final class Generation implements AutoCloseable {
         this.path = path;
         this.file = file;
         this.header = header;
+        this.cache = new BlockCache(this::covering, file.blockBytes());
     }
 
     /** Initializes an empty file. */
@@ -106,16 +107,25 @@ final class Generation implements AutoCloseable {
         return cache.covering(key, header.sequence());
     }
 
+    /** The value of a row, from the same blocks as {@link #lookUp}. */
+    byte @Nullable [] get(byte[] key) throws IOException {
+        return cache.get(key, header.sequence());
+    }
+
     /** Reads and verifies a block. A reader without a view may outlast the file, and then continues with the successor. */
     Block covering(byte[] key) throws IOException {
+        return covering(key, Block.NO_BUFFER);
+    }
+
+    private Block covering(byte[] key, byte[] buffer) throws IOException {
         try {
-            return Block.read(file, path, id, key);
+            return Block.read(file, path, id, key, buffer);
         } catch (IOException failed) {
             Generation next = successor;
             if (!spent || next == null) {
                 throw failed;
             }
-            return next.covering(key);
+            return next.covering(key, buffer);
         }
     }
 

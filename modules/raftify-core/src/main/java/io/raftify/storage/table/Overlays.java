@@ -36,8 +36,14 @@ final class Overlays {
         this.stored = stored;
     }
 
+    /** The rows in the blocks, by their full keys. */
+    @FunctionalInterface
+    interface StoredRows {
+        byte @Nullable [] get(byte[] key) throws IOException;
+    }
+
     /** See {@link StateTable#get}. */
-    byte @Nullable [] get(byte[] key, BlockScan.Blocks blocks) throws IOException {
+    byte @Nullable [] get(byte[] key, StoredRows rows) throws IOException {
         byte[] full = Keys.join(prefix, key);
         byte[] value = active.get(full);
         for (int i = 0; value == null && i < frozen.size(); i++) {
@@ -46,7 +52,7 @@ final class Overlays {
         if (value != null || !stored) {
             return value == Row.DELETED ? null : value;
         }
-        return blocks.covering(full).get(full);
+        return rows.get(full);
     }
 
     /** See {@link StateTable#scan}. */

@@ -85,7 +85,7 @@ final class Table implements StateTable {
     @Override
     public byte @Nullable [] get(byte[] key) {
         try {
-            return usable().get(key, this::covering);
+            return usable().get(key, full -> set.generation().get(full));
         } catch (IOException failed) {
             throw set.fail(failed);
         }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,7 +31,7 @@ class BlockCacheTests {
     /** Block n covers the keys above n times this, up to the next multiple. It has a row for every third of them. */
     private static final int KEYS_PER_BLOCK = 300;
 
-    private final BlockCache cache = new BlockCache(this::read, CACHE_BYTES);
+    private final BlockCache cache = new BlockCache(this::read, BLOCK_BYTES, CACHE_BYTES);
 
     /** Keeps the collector from taking the block that the cache refers to weakly. */
     private final List<Block> reads = new ArrayList<>();
@@ -36,17 +39,53 @@ class BlockCacheTests {
     private long fileSequence = 1;
     private Runnable afterRead = () -> {};
 
-    private Block read(byte[] key) {
+    /** A file of one block, which uses the reader's buffer as LMDB's file does. */
+    private record FileOf(Block block) implements BlockFile {
+
+        Block read(byte[] key, byte[] buffer) throws IOException {
+            return Block.read(this, Path.of("tables"), 1, key, buffer);
+        }
+
+        @Override
+        public int blockBytes() {
+            return BLOCK_BYTES;
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> ceiling(byte[] key) {
+            return Map.entry(block.high(), block.encoded());
+        }
+
+        @Override
+        public Map.Entry<byte[], ByteBuffer> ceiling(byte[] key, byte[] buffer) {
+            ByteBuffer target = buffer.length < block.length() ? ByteBuffer.allocate(block.length()) : ByteBuffer.wrap(buffer);
+            return Map.entry(block.high(), target.put(block.encoded()).flip());
+        }
+
+        @Override
+        public void write(List<byte[]> removed, SortedMap<byte[], byte[]> added) {
+            throw new UnsupportedOperationException("The cache only reads");
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private Block read(byte[] key, byte[] buffer) throws IOException {
+        Block block = new FileOf(blockOf(key)).read(key, buffer);
+        reads.add(block);
+        afterRead.run();
+        return block;
+    }
+
+    private Block blockOf(byte[] key) {
         int low = (ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK * KEYS_PER_BLOCK;
         RowBuffer rows = new RowBuffer();
         for (int row = low + 2; row < low + KEYS_PER_BLOCK; row += 3) {
             rows.add(new Row(key(row), key(-row)));
         }
-        Block block = new Block.Encoder(1, fileSequence, BLOCK_BYTES)
+        return new Block.Encoder(1, fileSequence, BLOCK_BYTES)
                 .encode(key(low), key(low + KEYS_PER_BLOCK), rows.bytes().flip());
-        reads.add(block);
-        afterRead.run();
-        return block;
     }
 
     private static byte[] key(int number) {
@@ -113,7 +152,7 @@ class BlockCacheTests {
         long cached = IntStream.range(0, 505)
                 .filter(block -> catchThrowable(() -> lookUp(block, block + 1)) == null)
                 .count();
-        assertThat(cached * reads.get(0).indexed().heapBytes()).isBetween(CACHE_BYTES / 2L, (long) CACHE_BYTES);
+        assertThat(cached * blockOf(key(1)).indexed().heapBytes()).isBetween(CACHE_BYTES / 2L, (long) CACHE_BYTES);
     }
 
     @Test
@@ -158,6 +197,30 @@ class BlockCacheTests {
     }
 
     @Test
+    void laterReadsChangeNeitherAReturnedBlockNorAReturnedValue() throws IOException {
+        byte[] value = cache.get(key(2), fileSequence);
+        Block block = cache.covering(key(2), fileSequence);
+
+        lookUp(1, 3);
+
+        assertThat(value).isEqualTo(key(-2));
+        assertThat(block.encoded()).isEqualTo(blockOf(key(2)).encoded());
+    }
+
+    @Test
+    void theLastBlockIsReadAgainAfterAFailedReadHasOverwrittenIt() throws IOException {
+        lookUp(0, 1);
+        afterRead = () -> {
+            throw new IllegalStateException("The block is damaged");
+        };
+        assertThat(catchThrowable(() -> lookUp(1, 2))).hasMessage("The block is damaged");
+        afterRead = () -> {};
+
+        assertThat(lookUp(1, 2)).isOne();
+        assertThat(cache.get(key(2), fileSequence)).isEqualTo(key(-2));
+    }
+
+    @Test
     void aClosedCacheKeepsNothing() throws IOException {
         lookUp(0, 10);
         lookUp(0, 10);
@@ -172,10 +235,10 @@ class BlockCacheTests {
         long seed = Long.getLong("raftify.test.seed", 102);
         System.out.println("-Draftify.test.seed=" + seed);
         List<Block> file = IntStream.range(0, 100)
-                .mapToObj(block -> read(key(block * KEYS_PER_BLOCK + 1)))
+                .mapToObj(block -> blockOf(key(block * KEYS_PER_BLOCK + 1)))
                 .toList();
         BlockCache shared =
-                new BlockCache(key -> file.get((ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK), CACHE_BYTES);
+                new BlockCache((key, buffer) -> new FileOf(file.get((ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK)).read(key, buffer), BLOCK_BYTES, CACHE_BYTES);
         List<Callable<Integer>> readers = LongStream.range(seed, seed + 4)
                 .<Callable<Integer>>mapToObj(own -> () -> wrongAnswers(shared, file.size(), new Random(own)))
                 .toList();
@@ -193,7 +256,8 @@ class BlockCacheTests {
         int wrong = 0;
         for (int step = 0; step < 50_000; step++) {
             int row = 1 + random.nextInt(blocks * KEYS_PER_BLOCK);
-            if (!Arrays.equals(shared.covering(key(row), 1).get(key(row)), row % 3 == 2 ? key(-row) : null)) {
+            byte[] value = random.nextBoolean() ? shared.get(key(row), 1) : shared.covering(key(row), 1).get(key(row));
+            if (!Arrays.equals(value, row % 3 == 2 ? key(-row) : null)) {
                 wrong++;
             }
         }
@@ -208,7 +272,7 @@ class BlockCacheTests {
         for (int step = 0; step < 3_000; step++) {
             byte[] key = key(1 + random.nextInt(3 * KEYS_PER_BLOCK));
             Block cached = cache.covering(key, fileSequence);
-            Block plain = read(key);
+            Block plain = blockOf(key);
             boolean descending = random.nextBoolean();
 
             assertThat(cached.encoded()).isEqualTo(plain.encoded());

@@ -5,6 +5,7 @@ import io.raftify.storage.DamagedException;
 import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import jnr.ffi.Pointer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
@@ -154,12 +156,21 @@ final class LmdbBlockFile implements BlockFile {
 
     @Override
     public Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] from) throws IOException {
+        return freeReader().ceiling(from, NativeBytes::toArray);
+    }
+
+    @Override
+    public Map.@Nullable Entry<byte[], ByteBuffer> ceiling(byte[] from, byte[] buffer) throws IOException {
+        return freeReader().ceiling(from, block -> block.copyTo(buffer));
+    }
+
+    private Reader freeReader() {
         for (Reader reader : readers) {
             if (!reader.lock.isLocked()) {
-                return reader.ceiling(from);
+                return reader;
             }
         }
-        return readers.get(ThreadLocalRandom.current().nextInt(READERS)).ceiling(from);
+        return readers.get(ThreadLocalRandom.current().nextInt(READERS));
     }
 
     /** LMDB trusts a value's length when it is read, and its page header when it is freed. */
@@ -279,7 +290,7 @@ final class LmdbBlockFile implements BlockFile {
         private @Nullable Txn<NativeBytes> transaction;
         private @Nullable Cursor<NativeBytes> cursor;
 
-        Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] from) throws IOException {
+        <V> Map.@Nullable Entry<byte[], V> ceiling(byte[] from, Function<NativeBytes, V> copy) throws IOException {
             lock.lock();
             try {
                 if (cursor == null) {
@@ -291,7 +302,7 @@ final class LmdbBlockFile implements BlockFile {
                 if (cursor.key().size() > Page.MAX_KEY_BYTES) {
                     throw new DamagedTablesException(file, "an LMDB page has an invalid key");
                 }
-                return Map.entry(cursor.key().toArray(), checked(cursor.val()).toArray());
+                return Map.entry(cursor.key().toArray(), copy.apply(checked(cursor.val())));
             } catch (LmdbException failed) {
                 throw translate(failed);
             } finally {

@@ -1,5 +1,6 @@
 package io.raftify.storage.lmdb;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import jnr.ffi.Pointer;
@@ -51,6 +52,15 @@ final class NativeBytes {
         byte[] bytes = new byte[Math.toIntExact(size)];
         MEMORY.newPointer(address).get(0, bytes, 0, bytes.length);
         return bytes;
+    }
+
+    /** Copies the bytes to the start of the buffer. If they do not fit, it copies them to a new array instead. */
+    ByteBuffer copyTo(byte[] buffer) {
+        if (size > buffer.length) {
+            return ByteBuffer.wrap(toArray());
+        }
+        MEMORY.newPointer(address).get(0, buffer, 0, (int) size);
+        return ByteBuffer.wrap(buffer, 0, (int) size);
     }
 
     private static final class Adapter extends BufferProxy<NativeBytes> {
