@@ -27,7 +27,7 @@ final class RowReader implements Closeable {
         this.file = file;
         this.in = new BufferedInputStream(Files.newInputStream(file), 32 << 10);
         try {
-            this.manifest = Manifest.decode(readFrame(), file);
+            this.manifest = Manifest.decode(readFrame(new byte[0]).array(), file);
         } catch (IOException rejected) {
             in.close();
             throw rejected;
@@ -44,14 +44,20 @@ final class RowReader implements Closeable {
         return rows;
     }
 
-    private byte[] readFrame() throws IOException {
+    /** Reads into the buffer if the frame fits, and otherwise into a new array of the frame's length. */
+    private ByteBuffer readFrame(byte[] buffer) throws IOException {
         ByteBuffer header = ByteBuffer.wrap(readFully(RowEncoder.FRAME_HEADER_BYTES));
         int length = header.getInt();
         require(length >= 0 && header.getInt() == ~length, "a frame has an invalid length");
-        byte[] content = readFully(length);
-        checksum.update(content);
+        byte[] content = buffer;
+        if (length <= buffer.length) {
+            require(in.readNBytes(buffer, 0, length) == length, "it is truncated");
+        } else {
+            content = readFully(length);
+        }
+        checksum.update(content, 0, length);
         require(header.getInt() == (int) checksum.getValue(), "a frame does not match its checksum");
-        return content;
+        return ByteBuffer.wrap(content, 0, length);
     }
 
     private byte[] readFully(int length) throws IOException {
@@ -62,7 +68,7 @@ final class RowReader implements Closeable {
 
     private @Nullable Row next() throws IOException {
         if (!frame.hasRemaining()) {
-            frame = ByteBuffer.wrap(readFrame());
+            frame = readFrame(frame.array());
             if (!frame.hasRemaining()) {
                 require(in.read() < 0, "it has bytes after its end");
                 return null;
