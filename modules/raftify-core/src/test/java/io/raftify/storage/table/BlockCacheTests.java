@@ -58,7 +58,8 @@ class BlockCacheTests {
 
         @Override
         public Map.Entry<byte[], ByteBuffer> ceiling(byte[] key, byte[] buffer) {
-            ByteBuffer target = buffer.length < block.length() ? ByteBuffer.allocate(block.length()) : ByteBuffer.wrap(buffer);
+            ByteBuffer target =
+                    buffer.length < block.length() ? ByteBuffer.allocate(block.length()) : ByteBuffer.wrap(buffer);
             return Map.entry(block.high(), target.put(block.encoded()).flip());
         }
 
@@ -237,8 +238,11 @@ class BlockCacheTests {
         List<Block> file = IntStream.range(0, 100)
                 .mapToObj(block -> blockOf(key(block * KEYS_PER_BLOCK + 1)))
                 .toList();
-        BlockCache shared =
-                new BlockCache((key, buffer) -> new FileOf(file.get((ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK)).read(key, buffer), BLOCK_BYTES, CACHE_BYTES);
+        BlockCache shared = new BlockCache(
+                (key, buffer) ->
+                        new FileOf(file.get((ByteBuffer.wrap(key).getInt() - 1) / KEYS_PER_BLOCK)).read(key, buffer),
+                BLOCK_BYTES,
+                CACHE_BYTES);
         List<Callable<Integer>> readers = LongStream.range(seed, seed + 4)
                 .<Callable<Integer>>mapToObj(own -> () -> wrongAnswers(shared, file.size(), new Random(own)))
                 .toList();
@@ -256,7 +260,9 @@ class BlockCacheTests {
         int wrong = 0;
         for (int step = 0; step < 50_000; step++) {
             int row = 1 + random.nextInt(blocks * KEYS_PER_BLOCK);
-            byte[] value = random.nextBoolean() ? shared.get(key(row), 1) : shared.covering(key(row), 1).get(key(row));
+            byte[] value = random.nextBoolean()
+                    ? shared.get(key(row), 1)
+                    : shared.covering(key(row), 1).get(key(row));
             if (!Arrays.equals(value, row % 3 == 2 ? key(-row) : null)) {
                 wrong++;
             }

@@ -50,7 +50,8 @@ final class RecordConstructor {
         }
         for (int i = 0; i < arguments.length; i++) {
             Object argument = arguments[i];
-            if (argument == null || (canBeSetOrMap[i] && (argument instanceof Set<?> || argument instanceof Map<?, ?>))) {
+            if (argument == null
+                    || (canBeSetOrMap[i] && (argument instanceof Set<?> || argument instanceof Map<?, ?>))) {
                 return false;
             }
         }
