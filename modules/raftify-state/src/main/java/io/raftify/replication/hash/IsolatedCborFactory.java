@@ -5,10 +5,11 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.io.IOContext;
 import tools.jackson.core.sym.ByteQuadsCanonicalizer;
 import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORFactoryBuilder;
 import tools.jackson.dataformat.cbor.CBORParser;
 
 /**
- * Makes parsers of byte arrays whose limits depend only on the array.
+ * Makes parsers of byte arrays whose limits depend neither on earlier input nor on the clock.
  *
  * <p>Jackson's parser fails when too many names collide in its table, as thousands of paths with one prefix can. A {@link TreeHash} of such a value is the
  * hash of its bytes, and releases have stored it, so the limit must stay. But Jackson shares the table between all parsers of a factory,
@@ -22,9 +23,14 @@ final class IsolatedCborFactory extends CBORFactory {
 
     private static final Method CREATE_SEEDED_TABLE = findCreateSeededTable();
 
+    IsolatedCborFactory(CBORFactoryBuilder settings) {
+        super(settings);
+    }
+
     @Override
     protected CBORParser _createParser(
             ObjectReadContext reading, IOContext context, byte[] bytes, int offset, int length) {
+        _streamReadConstraints.validateDocumentLength(length);
         return new CBORParser(
                 reading,
                 context,

@@ -19,7 +19,7 @@ public final class TreeHash {
     /** The hash of {@code null}. */
     public static final long NULL = 0;
 
-    private static final CBORFactory CBOR = new IsolatedCborFactory();
+    private static final CBORFactory CBOR = new IsolatedCborFactory(CBORFactory.builder());
 
     private TreeHash() {}
 

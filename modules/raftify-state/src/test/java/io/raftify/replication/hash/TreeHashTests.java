@@ -1,12 +1,19 @@
 package io.raftify.replication.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORFactoryBuilder;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
 class TreeHashTests {
@@ -55,6 +62,18 @@ class TreeHashTests {
         byte[] value = stock(IntStream.range(0, 20_000));
 
         assertThat(TreeHash.of(value)).isEqualTo(TreeHash.ofBytes(value));
+    }
+
+    /** An application can change the default limits of all factories. A value beyond them has the hash of its bytes. */
+    @Test
+    void parserKeepsJacksonsLimitOnTheLengthOfADocument() {
+        byte[] value = stock(IntStream.range(0, 10));
+        CBORFactoryBuilder limited = CBORFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder().maxDocumentLength(value.length - 1L).build());
+
+        assertThat(List.of(limited.build(), new IsolatedCborFactory(limited)))
+                .allSatisfy(factory -> assertThatThrownBy(() -> factory.createParser(ObjectReadContext.empty(), value))
+                        .isInstanceOf(StreamConstraintsException.class));
     }
 
     /** The seed decides how many similar names fit, and Jackson's own seed is the time. */
