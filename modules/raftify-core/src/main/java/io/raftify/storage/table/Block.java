@@ -137,6 +137,10 @@ final class Block {
         return borrowed ? new Block(Arrays.copyOf(encoded, length())) : this;
     }
 
+    boolean isBorrowed() {
+        return borrowed;
+    }
+
     int length() {
         return bytes.limit();
     }

@@ -123,9 +123,13 @@ final class BlockCache {
          * The block that was read last, whatever its size. A command often looks a key up twice, and the block of a large row covers all
          * absent keys around that row.
          */
-        private WeakReference<@Nullable Block> last = new WeakReference<>(null);
+        private WeakReference<@Nullable Block> last;
 
         private int reuses;
+
+        Reader(WeakReference<@Nullable Block> last) {
+            this.last = last;
+        }
 
         Block read(byte[] key, Version version) throws IOException {
             Block block = last.get();
@@ -136,6 +140,9 @@ final class BlockCache {
                 block = file.covering(key, buffer);
                 last = new WeakReference<>(block);
                 reuses = 0;
+                if (!block.isBorrowed()) {
+                    version.lastOwned = last;
+                }
                 inDemand = isReadAgain(block);
             }
             if (inDemand && block.length() <= maxBytes / LARGEST_SHARE && version.admits()) {
@@ -156,6 +163,9 @@ final class BlockCache {
 
         final AtomicReference<@Nullable Reader> idleReader = new AtomicReference<>();
 
+        /** The last block that did not fit a buffer. Threads that find no idle reader share it, because it can be very large. */
+        volatile WeakReference<@Nullable Block> lastOwned = new WeakReference<>(null);
+
         private final SortedBlocks blocks = new SortedBlocks();
 
         /** Guarded by this, like {@link #bytes}. */
@@ -173,7 +183,7 @@ final class BlockCache {
 
         Reader takeReader() {
             Reader idle = idleReader.getAndSet(null);
-            return idle != null ? idle : new Reader();
+            return idle != null ? idle : new Reader(lastOwned);
         }
 
         @Nullable Block find(byte[] key) {

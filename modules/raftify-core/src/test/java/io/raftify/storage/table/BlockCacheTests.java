@@ -1,6 +1,7 @@
 package io.raftify.storage.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
@@ -219,6 +220,20 @@ class BlockCacheTests {
 
         assertThat(lookUp(1, 2)).isOne();
         assertThat(cache.get(key(2), fileSequence)).isEqualTo(key(-2));
+    }
+
+    @Test
+    void aLargeBlockIsNotReadAgainWhileAnotherLookupIsUnderWay() throws IOException {
+        BlockCache ofLargeBlocks = new BlockCache(this::read, BLOCK_BYTES / 100, CACHE_BYTES);
+        assertThat(ofLargeBlocks.get(key(1), fileSequence)).isNull();
+        afterRead = () -> {
+            afterRead = () -> {};
+            assertThatNoException().isThrownBy(() -> ofLargeBlocks.get(key(2), fileSequence));
+        };
+
+        assertThat(ofLargeBlocks.get(key(KEYS_PER_BLOCK + 1), fileSequence)).isNull();
+
+        assertThat(reads).hasSize(2);
     }
 
     @Test
