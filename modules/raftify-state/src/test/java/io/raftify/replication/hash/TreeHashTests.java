@@ -69,7 +69,9 @@ class TreeHashTests {
     void parserKeepsJacksonsLimitOnTheLengthOfADocument() {
         byte[] value = stock(IntStream.range(0, 10));
         CBORFactoryBuilder limited = CBORFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder().maxDocumentLength(value.length - 1L).build());
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxDocumentLength(value.length - 1L)
+                        .build());
 
         assertThat(List.of(limited.build(), new IsolatedCborFactory(limited)))
                 .allSatisfy(factory -> assertThatThrownBy(() -> factory.createParser(ObjectReadContext.empty(), value))
