@@ -31,7 +31,7 @@ final class IsolatedCborFactory extends CBORFactory {
     protected CBORParser _createParser(
             ObjectReadContext reading, IOContext context, byte[] bytes, int offset, int length) {
         _streamReadConstraints.validateDocumentLength(length);
-        return new CBORParser(
+        return new StoredDecimalParser(
                 reading,
                 context,
                 reading.getStreamReadFeatures(_streamReadFeatures),
@@ -40,8 +40,7 @@ final class IsolatedCborFactory extends CBORFactory {
                 /* in= */ null,
                 bytes,
                 offset,
-                offset + length,
-                /* bufferRecyclable= */ false);
+                offset + length);
     }
 
     static ByteQuadsCanonicalizer newTable() {

@@ -1,10 +1,15 @@
 package io.raftify.replication.encoding.format;
 
+import io.raftify.replication.hash.StoredDecimalParser;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.SerializedString;
 import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.dataformat.cbor.CBORConstants;
+import tools.jackson.dataformat.cbor.CBORGenerator;
 
 /**
  * Writes every text a Java string can hold, as a value and as a key. A string may have half of a surrogate pair without
@@ -54,6 +59,26 @@ final class AnyTextGenerator extends JsonGeneratorDelegate {
             writeString(texts[i]);
         }
         writeEndArray();
+        return this;
+    }
+
+    /** Keeps the bytes that releases have stored for the lowest scale; see {@link StoredDecimalParser}. */
+    @Override
+    public JsonGenerator writeNumber(@Nullable BigDecimal number) {
+        if (number == null || number.scale() != Integer.MIN_VALUE) {
+            delegate.writeNumber(number);
+            return this;
+        }
+        ((CBORGenerator) delegate).writeTag(CBORConstants.TAG_DECIMAL_FRACTION);
+        delegate.writeStartArray(number, 2);
+        delegate.writeNumber(Integer.MIN_VALUE);
+        BigInteger digits = number.unscaledValue();
+        if (digits.bitLength() < Long.SIZE) {
+            delegate.writeNumber(digits.longValue());
+        } else {
+            delegate.writeNumber(digits);
+        }
+        delegate.writeEndArray();
         return this;
     }
 

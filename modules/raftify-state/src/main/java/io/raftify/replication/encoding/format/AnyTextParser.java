@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding.format;
 
+import io.raftify.replication.hash.StoredDecimalParser;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import tools.jackson.core.io.IOContext;
 import tools.jackson.core.json.DupDetector;
 import tools.jackson.core.sym.ByteQuadsCanonicalizer;
 import tools.jackson.core.sym.PropertyNameMatcher;
-import tools.jackson.dataformat.cbor.CBORParser;
 import tools.jackson.dataformat.cbor.CBORReadContext;
 
 /**
@@ -27,7 +27,7 @@ import tools.jackson.dataformat.cbor.CBORReadContext;
  * creates each string, because the application would see their identity.
  */
 @NullMarked
-final class AnyTextParser extends CBORParser {
+final class AnyTextParser extends StoredDecimalParser {
 
     /** The initial bytes of a text of definite length (RFC 8949, appendix B). */
     private static final int EMPTY_TEXT = 0x60;
@@ -51,7 +51,7 @@ final class AnyTextParser extends CBORParser {
             byte[] buffer,
             int start,
             int end) {
-        super(reading, context, readFeatures, formatFeatures, noTable, in, buffer, start, end, in != null);
+        super(reading, context, readFeatures, formatFeatures, noTable, in, buffer, start, end);
         seen = StreamReadFeature.STRICT_DUPLICATE_DETECTION.enabledIn(readFeatures) ? new SeenNames() : null;
         _streamReadContext = CBORReadContext.createRootContext(null);
     }
