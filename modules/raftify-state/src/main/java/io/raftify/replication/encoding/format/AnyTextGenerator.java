@@ -3,13 +3,12 @@ package io.raftify.replication.encoding.format;
 import io.raftify.replication.hash.StoredDecimalParser;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.SerializedString;
 import tools.jackson.core.util.JsonGeneratorDelegate;
-import tools.jackson.dataformat.cbor.CBORConstants;
 import tools.jackson.dataformat.cbor.CBORGenerator;
+import tools.jackson.dataformat.cbor.CBORMapper;
 
 /**
  * Writes every text a Java string can hold, as a value and as a key. A string may have half of a surrogate pair without
@@ -20,6 +19,9 @@ import tools.jackson.dataformat.cbor.CBORGenerator;
  * written before has them, and {@link AnyTextParser} reads them as the half that they were.
  */
 final class AnyTextGenerator extends JsonGeneratorDelegate {
+
+    /** A decimal begins with its tag and the head of an array, which have one byte each. */
+    private static final int EXPONENT_OFFSET = 2;
 
     AnyTextGenerator(JsonGenerator cbor) {
         // Whole objects are written through this one, or their texts would not be.
@@ -69,16 +71,14 @@ final class AnyTextGenerator extends JsonGeneratorDelegate {
             delegate.writeNumber(number);
             return this;
         }
-        ((CBORGenerator) delegate).writeTag(CBORConstants.TAG_DECIMAL_FRACTION);
-        delegate.writeStartArray(number, 2);
-        delegate.writeNumber(Integer.MIN_VALUE);
-        BigInteger digits = number.unscaledValue();
-        if (digits.bitLength() < Long.SIZE) {
-            delegate.writeNumber(digits.longValue());
-        } else {
-            delegate.writeNumber(digits);
-        }
-        delegate.writeEndArray();
+        // Jackson writes the digits with the scale 0. The exponent replaces that 0, and is the only value that the
+        // generator counts.
+        byte[] unscaled = CBORMapper.shared().writeValueAsBytes(new BigDecimal(number.unscaledValue()));
+        int digits = EXPONENT_OFFSET + 1;
+        CBORGenerator cbor = (CBORGenerator) delegate;
+        cbor.writeBytes(unscaled, 0, EXPONENT_OFFSET);
+        cbor.writeNumber(Integer.MIN_VALUE);
+        cbor.writeBytes(unscaled, digits, unscaled.length - digits);
         return this;
     }
 

@@ -10,7 +10,9 @@ import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.ObjectMapper;
@@ -24,6 +26,8 @@ class StoredDecimalsTests {
     @ParameterizedTest
     @CsvSource({
         "1, c4823a7fffffff01",
+        "2147483648, c4823a7fffffff1b0000000080000000",
+        "-2147483649, c4823a7fffffff3b0000000080000000",
         "-5497558138880, c4823a7fffffff3b000004ffffffffff",
         "-1180591620717411303424, c4823a7fffffffc3493fffffffffffffffff"
     })
@@ -37,6 +41,19 @@ class StoredDecimalsTests {
         assertThat(CBOR.readValue(byteByByte(withNeighbor), BigDecimal[].class))
                 .containsExactly(number, BigDecimal.valueOf(7));
         assertThat(TreeHash.of(bytes)).isEqualTo(TreeHash.ofText(number.toString()));
+    }
+
+    @Test
+    void decimalWithTheLowestScaleIsNoLevelOfNesting() {
+        int deepest = CBOR.tokenStreamFactory().streamWriteConstraints().getMaxNestingDepth();
+        Object value = new BigDecimal(BigInteger.ONE, Integer.MIN_VALUE);
+        for (int level = 0; level < deepest; level++) {
+            value = List.of(value);
+        }
+
+        assertThat(CBOR.writeValueAsBytes(value))
+                .asHexString()
+                .isEqualToIgnoringCase("81".repeat(deepest) + "c4823a7fffffff01");
     }
 
     private static InputStream byteByByte(byte[] bytes) {
