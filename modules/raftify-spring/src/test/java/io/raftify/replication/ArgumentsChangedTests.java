@@ -69,6 +69,20 @@ class ArgumentsChangedTests {
     }
 
     @Test
+    void aPeerThatHasReturnedWithThisBuildHoldsNoCommandBackWhileTheListenersAreBehind() {
+        byte[] former = announced(Former.class);
+        byte[] changed = announced(Changed.class);
+        context(Changed.class).run(context -> {
+            among(context, former, changed);
+
+            node(context).announcedQuietlyBy("n2", CommandAdmission.BUILD, changed);
+
+            assertThat(context.getBean(Changed.class).sell(new ChangedOrder(1, "ann", null)))
+                    .isEqualTo(1);
+        });
+    }
+
+    @Test
     void aCommandThatIsWrittenAsBeforeIsNotHeldBackWhateverItsClassesAreCalledNow(CapturedOutput output) {
         byte[] former = announced(Former.class);
         context(Refactored.class).run(context -> {

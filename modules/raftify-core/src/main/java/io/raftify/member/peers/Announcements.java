@@ -44,7 +44,10 @@ public final class Announcements {
     private volatile Announcement own = EMPTY;
     private volatile PeerReferee referee = Referee.NONE;
 
-    /** @param changed told who announced something else than before; must not block */
+    /**
+     * @param changed told who announced something else than before; must not block. By then the referee has the report
+     *     that came with the announcement, so both describe the same build
+     */
     public Announcements(Consumer<String> changed) {
         this.changed = changed;
     }
@@ -106,13 +109,14 @@ public final class Announcements {
 
     /** A peer has asked: takes in what it announces, and adds what the answer says of announcements. */
     public void asked(String peer, MemberQuery query, MemberReport.Builder report) {
-        if (query.hasAnnouncement()) {
-            hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
-        }
+        boolean news = query.hasAnnouncement() && hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
         // A missing report means an earlier release. But a member that considers a restore has neither a report nor a
         // disk yet.
         if (!query.getStanding().isEmpty() || !query.getDiskId().isEmpty()) {
             referee.heard(peer, query.getStanding().toByteArray());
+        }
+        if (news) {
+            changed.accept(peer);
         }
         report.setKnownAnnouncement(known(peer)).setStanding(ByteString.copyFrom(referee.report()));
         Announcement mine = own;
@@ -124,10 +128,12 @@ public final class Announcements {
     /** A peer has answered. */
     void answered(String peer, MemberReport report) {
         confirmed.put(peer, report.getKnownAnnouncement());
-        if (report.hasAnnouncement()) {
-            hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
-        }
+        boolean news =
+                report.hasAnnouncement() && hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
         referee.heard(peer, report.getStanding().toByteArray());
+        if (news) {
+            changed.accept(peer);
+        }
     }
 
     /** Keeps the parts that fit for every release, in the order in which they were first announced, and passes on the rest. */
@@ -151,21 +157,20 @@ public final class Announcements {
         return known == null ? 0 : known.revision;
     }
 
-    private void hear(String peer, Announcement announcement) {
+    /** Stores the announcement, and returns whether it differs from the peer's last one. */
+    private boolean hear(String peer, Announcement announcement) {
         if (announcement.getSerializedSize() > RaftNode.MAX_ANNOUNCEMENT_BYTES) {
             log.warn(
                     "Member {} announces {} bytes, more than the {} that are allowed; left out",
                     peer,
                     announcement.getSerializedSize(),
                     RaftNode.MAX_ANNOUNCEMENT_BYTES);
-            return;
+            return false;
         }
         Map<String, ByteString> parts = new HashMap<>();
         announcement.getPartsList().forEach(part -> parts.put(part.getName(), part.getContent()));
         Heard before = heard.put(peer, new Heard(announcement.getRevision(), Map.copyOf(parts)));
-        if (before == null || !before.parts.equals(parts)) {
-            changed.accept(peer);
-        }
+        return before == null || !before.parts.equals(parts);
     }
 
     private record Heard(long revision, Map<String, ByteString> parts) {}

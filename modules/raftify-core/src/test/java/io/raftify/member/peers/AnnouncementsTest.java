@@ -66,6 +66,31 @@ class AnnouncementsTest {
     }
 
     @Test
+    void a_change_is_told_after_the_report_that_came_with_it() {
+        List<String> events = new ArrayList<>();
+        Announcements listening = new Announcements(peer -> events.add("changed"));
+        listening.exchangeReportsOf(new Referee() {
+            @Override
+            public void heard(String peer, byte[] report) {
+                events.add("report");
+            }
+        });
+        n2.exchangeReportsOf(new Referee() {
+            @Override
+            public byte[] report() {
+                return bytes("a report");
+            }
+        });
+
+        n2.announce("commands", bytes("in an answer"));
+        exchange(listening, n2);
+        n2.announce("commands", bytes("in a question"));
+        exchange(n2, listening);
+
+        assertThat(events).containsExactly("report", "changed", "report", "changed");
+    }
+
+    @Test
     void what_the_other_has_is_not_sent_again_until_it_changes() {
         n1.announce("commands", bytes("a"));
         n2.announce("commands", bytes("b"));

@@ -354,6 +354,17 @@ public final class CommandAdmission implements RaftNodeListener {
         if (member == null) {
             return null;
         }
+        UnsupportedCommandException refusal = firstRefusal(member, method);
+        if (refusal == null || refusal.lacking().isEmpty()) {
+            return refusal;
+        }
+        // A peer may just have returned with this build. Its report then says that it no longer stands by, while the
+        // rules have still compared the announcement of its former build.
+        refusal.lacking().forEach(this::announced);
+        return firstRefusal(member, method);
+    }
+
+    private @Nullable UnsupportedCommandException firstRefusal(RaftNode member, ReplicatedMethod method) {
         for (Rule rule : rules) {
             UnsupportedCommandException refusal = rule.refusal(member, method);
             if (refusal != null) {

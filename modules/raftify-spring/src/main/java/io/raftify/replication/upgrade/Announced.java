@@ -36,7 +36,7 @@ public final class Announced<T> {
      */
     public record Poll(List<String> differing, List<String> unheard, boolean blocked) {}
 
-    /** Called when a peer is first heard, and whenever its part changes. */
+    /** Called when a peer is first heard, and whenever its part changes. It must not call {@link #hear}. */
     public interface Listener<T> {
         void changed(String peer, @Nullable T before, T now);
     }
@@ -80,8 +80,9 @@ public final class Announced<T> {
         if (announced != null && !Arrays.equals(announced, bytes.get(peer))) {
             T now = parser.apply(announced);
             T before = values.put(peer, now);
-            bytes.put(peer, announced);
             listener.changed(peer, before, now);
+            // This comes last, because hear takes no lock once the bytes are equal.
+            bytes.put(peer, announced);
         }
         return values.get(peer);
     }
