@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,12 @@ public final class Announcements {
     private final Consumer<String> changed;
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
+    /**
+     * Makes a peer's announcement and its report arrive together. Otherwise a reader could combine the announcement of
+     * the peer's new build with the report of its former one.
+     */
+    private final ReadWriteLock arrival = new ReentrantReadWriteLock();
+
     /** Which of this member's announcements each peer said to have. */
     private final Map<String, Long> confirmed = new ConcurrentHashMap<>();
 
@@ -44,10 +52,7 @@ public final class Announcements {
     private volatile Announcement own = EMPTY;
     private volatile PeerReferee referee = Referee.NONE;
 
-    /**
-     * @param changed told who announced something else than before; must not block. By then the referee has the report
-     *     that came with the announcement, so both describe the same build
-     */
+    /** @param changed told who announced something else than before; must not block */
     public Announcements(Consumer<String> changed) {
         this.changed = changed;
     }
@@ -93,9 +98,14 @@ public final class Announcements {
 
     /** What the peer last announced under that name; null if nothing, or if it was never heard of. */
     public byte @Nullable [] announced(String peer, String part) {
-        Heard known = heard.get(peer);
-        ByteString content = known == null ? null : known.parts.get(part);
-        return content == null ? null : content.toByteArray();
+        arrival.readLock().lock();
+        try {
+            Heard known = heard.get(peer);
+            ByteString content = known == null ? null : known.parts.get(part);
+            return content == null ? null : content.toByteArray();
+        } finally {
+            arrival.readLock().unlock();
+        }
     }
 
     /** Adds what a question to a peer says of announcements. */
@@ -109,14 +119,18 @@ public final class Announcements {
 
     /** A peer has asked: takes in what it announces, and adds what the answer says of announcements. */
     public void asked(String peer, MemberQuery query, MemberReport.Builder report) {
-        boolean news = query.hasAnnouncement() && hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
-        // A missing report means an earlier release. But a member that considers a restore has neither a report nor a
-        // disk yet.
-        if (!query.getStanding().isEmpty() || !query.getDiskId().isEmpty()) {
-            referee.heard(peer, query.getStanding().toByteArray());
-        }
-        if (news) {
-            changed.accept(peer);
+        arrival.writeLock().lock();
+        try {
+            if (query.hasAnnouncement()) {
+                hear(peer, join(query.getAnnouncement(), query.getMorePartsList()));
+            }
+            // A missing report means an earlier release. But a member that considers a restore has neither a report
+            // nor a disk yet.
+            if (!query.getStanding().isEmpty() || !query.getDiskId().isEmpty()) {
+                referee.heard(peer, query.getStanding().toByteArray());
+            }
+        } finally {
+            arrival.writeLock().unlock();
         }
         report.setKnownAnnouncement(known(peer)).setStanding(ByteString.copyFrom(referee.report()));
         Announcement mine = own;
@@ -128,11 +142,14 @@ public final class Announcements {
     /** A peer has answered. */
     void answered(String peer, MemberReport report) {
         confirmed.put(peer, report.getKnownAnnouncement());
-        boolean news =
-                report.hasAnnouncement() && hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
-        referee.heard(peer, report.getStanding().toByteArray());
-        if (news) {
-            changed.accept(peer);
+        arrival.writeLock().lock();
+        try {
+            if (report.hasAnnouncement()) {
+                hear(peer, join(report.getAnnouncement(), report.getMorePartsList()));
+            }
+            referee.heard(peer, report.getStanding().toByteArray());
+        } finally {
+            arrival.writeLock().unlock();
         }
     }
 
@@ -157,20 +174,21 @@ public final class Announcements {
         return known == null ? 0 : known.revision;
     }
 
-    /** Stores the announcement, and returns whether it differs from the peer's last one. */
-    private boolean hear(String peer, Announcement announcement) {
+    private void hear(String peer, Announcement announcement) {
         if (announcement.getSerializedSize() > RaftNode.MAX_ANNOUNCEMENT_BYTES) {
             log.warn(
                     "Member {} announces {} bytes, more than the {} that are allowed; left out",
                     peer,
                     announcement.getSerializedSize(),
                     RaftNode.MAX_ANNOUNCEMENT_BYTES);
-            return false;
+            return;
         }
         Map<String, ByteString> parts = new HashMap<>();
         announcement.getPartsList().forEach(part -> parts.put(part.getName(), part.getContent()));
         Heard before = heard.put(peer, new Heard(announcement.getRevision(), Map.copyOf(parts)));
-        return before == null || !before.parts.equals(parts);
+        if (before == null || !before.parts.equals(parts)) {
+            changed.accept(peer);
+        }
     }
 
     private record Heard(long revision, Map<String, ByteString> parts) {}

@@ -13,8 +13,10 @@ import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Referee;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -66,13 +68,16 @@ class AnnouncementsTest {
     }
 
     @Test
-    void a_change_is_told_after_the_report_that_came_with_it() {
-        List<String> events = new ArrayList<>();
-        Announcements listening = new Announcements(peer -> events.add("changed"));
-        listening.exchangeReportsOf(new Referee() {
+    void an_announcement_cannot_be_read_before_the_report_that_came_with_it() {
+        List<Thread.State> readers = new ArrayList<>();
+        Queue<String> read = new ConcurrentLinkedQueue<>();
+        n1.exchangeReportsOf(new Referee() {
             @Override
             public void heard(String peer, byte[] report) {
-                events.add("report");
+                Thread reader = new Thread(() -> read.add(text(n1.announced(peer, "commands"))));
+                reader.start();
+                Set<Thread.State> settled = EnumSet.of(Thread.State.WAITING, Thread.State.TERMINATED);
+                readers.add(await().until(reader::getState, settled::contains));
             }
         });
         n2.exchangeReportsOf(new Referee() {
@@ -83,11 +88,13 @@ class AnnouncementsTest {
         });
 
         n2.announce("commands", bytes("in an answer"));
-        exchange(listening, n2);
+        exchange(n1, n2);
+        await().until(() -> read.contains("in an answer"));
         n2.announce("commands", bytes("in a question"));
-        exchange(n2, listening);
+        exchange(n2, n1);
+        await().until(() -> read.contains("in a question"));
 
-        assertThat(events).containsExactly("report", "changed", "report", "changed");
+        assertThat(readers).containsExactly(Thread.State.WAITING, Thread.State.WAITING);
     }
 
     @Test
