@@ -1,17 +1,22 @@
 package io.raftify.actuate;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.CompactionReport;
 import io.raftify.node.RaftNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One request for a compaction, which may take several. The log index tells a continuation from a new compaction. */
 final class CompactRequest {
+
+    private static final Executor REPORTS =
+            DaemonThreads.named("raftify-compaction-report").onDemand(4);
 
     private final RaftNode node;
     private final Supplier<List<String>> retained;
@@ -40,11 +45,13 @@ final class CompactRequest {
                     return node.compact(through, timeout);
                 })
                 // Not on a thread of the member, because reading the state may wait for a command.
-                .thenApplyAsync(report -> new CompactionReport(
-                        report.index(),
-                        report.members(),
-                        Stream.concat(report.retained().stream(), retained.get().stream())
-                                .toList()));
+                .thenApplyAsync(
+                        report -> new CompactionReport(
+                                report.index(),
+                                report.members(),
+                                Stream.concat(report.retained().stream(), retained.get().stream())
+                                        .toList()),
+                        REPORTS);
     }
 
     /** The body of a response 503. */

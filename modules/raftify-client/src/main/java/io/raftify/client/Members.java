@@ -3,6 +3,7 @@ package io.raftify.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannelBuilder;
+import io.raftify.client.threads.CallPool;
 import io.raftify.client.wire.MemberInfo;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -276,10 +276,7 @@ final class Members {
         }
         if (advertised.isEmpty()) {
             var unused = timer.scheduleWithFixedDelay(
-                    () -> ForkJoinPool.commonPool().execute(this::refresh),
-                    REFRESH_SECONDS,
-                    REFRESH_SECONDS,
-                    TimeUnit.SECONDS);
+                    () -> CallPool.RETRIES.execute(this::refresh), REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
         }
         advertised = addresses;
 

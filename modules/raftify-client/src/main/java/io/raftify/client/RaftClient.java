@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.raftify.client.threads.CallPool;
 import io.raftify.client.tracing.AgentTraces;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
@@ -16,7 +17,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -255,11 +255,10 @@ public final class RaftClient implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored")
     private CompletableFuture<String> submit(JsonRequest request) {
-        Executor pool = ForkJoinPool.commonPool();
         Failover<Answer> failover = new Failover<>(
-                members, timeout, Context.current().fixedContextExecutor(pool), request, RaftClient::raise);
+                members, timeout, Context.current().fixedContextExecutor(CallPool.RETRIES), request, RaftClient::raise);
         CompletableFuture<String> result = new CompletableFuture<>();
-        Executor stages = AgentTraces.inCurrentTrace(pool);
+        Executor stages = AgentTraces.inCurrentTrace(CallPool.FUTURES);
         failover.result()
                 .whenComplete((answer, thrown) -> stages.execute(() -> {
                     if (thrown == null) {

@@ -19,6 +19,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,24 @@ class RaftClientTest {
         assertThat(first.asked.get(0).getKey()).isNotEmpty();
         assertThat(client.call("a", "[1]")).isEqualTo("done");
         assertThat(first.asked.get(2).getKey()).isNotEqualTo(first.asked.get(0).getKey());
+    }
+
+    @Test
+    void futureIsRetriedAndCompletesWhileTheCommonPoolIsFull() {
+        first.answers.add(Status.UNAVAILABLE);
+        Semaphore unblocked = new Semaphore(0);
+        int blockers = ForkJoinPool.getCommonPoolParallelism() + 256;
+        for (int i = 0; i < blockers; i++) {
+            ForkJoinPool.commonPool().execute(unblocked::acquireUninterruptibly);
+        }
+
+        try {
+            assertThat(client.callAsync("a", "[]"))
+                    .succeedsWithin(Duration.ofSeconds(30))
+                    .isEqualTo("done");
+        } finally {
+            unblocked.release(blockers);
+        }
     }
 
     @Test

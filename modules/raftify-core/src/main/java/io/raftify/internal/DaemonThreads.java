@@ -1,5 +1,7 @@
 package io.raftify.internal;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -51,6 +53,14 @@ public final class DaemonThreads implements ThreadFactory {
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
         return thread;
+    }
+
+    /** An executor with at most this many threads. It needs no shutdown, because a thread ends after a second without work. */
+    public Executor onDemand(int threads) {
+        ThreadPoolExecutor executor =
+                new ThreadPoolExecutor(threads, threads, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this);
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     /** Makes a task run with the current thread's context class loader, on a thread that several applications share. */

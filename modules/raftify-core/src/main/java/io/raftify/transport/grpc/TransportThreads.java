@@ -7,9 +7,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftify.internal.DaemonThreads;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +25,8 @@ final class TransportThreads {
     private static final String LOOP = "-io";
 
     private static final int MOST_LOOPS = 4;
+    private static final Executor AFTER_CLOSE =
+            DaemonThreads.named(PREFIX + "closed-transport").onDemand(MOST_LOOPS);
 
     private final EventLoopGroup loops;
     private final EventLoopGroup accepting;
@@ -103,7 +105,7 @@ final class TransportThreads {
         try {
             loop.execute(callback);
         } catch (RejectedExecutionException loopHasEnded) {
-            ForkJoinPool.commonPool().execute(callback);
+            AFTER_CLOSE.execute(callback);
         }
     }
 

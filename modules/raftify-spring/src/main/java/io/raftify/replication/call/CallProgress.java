@@ -130,7 +130,7 @@ public final class CallProgress implements AutoCloseable {
         return progress;
     }
 
-    /** Tracks one call, whose futures complete on the executor instead of the common pool. */
+    /** Tracks one call, whose futures complete on the executor instead of the pool for the application's futures. */
     public static CallProgress track(Executor executor) {
         CallProgress progress = track();
         progress.executor = executor;

@@ -1,6 +1,7 @@
 package io.raftify.replication.call;
 
 import com.google.protobuf.ByteString;
+import io.raftify.client.threads.CallPool;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
@@ -143,7 +144,9 @@ public final class CommandCaller implements TaskProposer {
 
     @Override
     public CompletableFuture<?> propose(ReplicatedMethod command, @Nullable Object[] arguments) {
-        return start(command, arguments, null);
+        Call call = new Call(command, null);
+        call.executor = CallPool.TASKS;
+        return start(call, arguments);
     }
 
     @Override
@@ -166,7 +169,7 @@ public final class CommandCaller implements TaskProposer {
         private final @Nullable SessionPosition position = SessionPosition.current();
         private final @Nullable CallProgress remote = CallProgress.current();
         private final @Nullable CallProgress detaching = CallProgress.takeDetaching();
-        private final @Nullable Executor executor = CallProgress.executorOf(remote);
+        private @Nullable Executor executor = CallProgress.executorOf(remote);
 
         /** Also for a command without a context: it may call one that has it, inline. */
         private final ByteString seed = seeds.next();

@@ -1,6 +1,7 @@
 package io.raftify.replication.call;
 
 import io.raftify.annotation.ReadConsistency;
+import io.raftify.client.threads.CallPool;
 import io.raftify.leadership.work.LeaderWork;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadBound;
@@ -32,7 +33,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -46,8 +46,8 @@ public final class QueryCaller {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Paces the checks of whether a waiting query should go to the leader. */
-    private static final Executor SOON = CompletableFuture.delayedExecutor(
-            100, TimeUnit.MILLISECONDS, task -> ForkJoinPool.commonPool().execute(task));
+    private static final Executor SOON =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, CallPool.RETRIES);
 
     /** In place of a query's result, if the state has to be confirmed first. */
     private static final Object IN_DOUBT = new Object();

@@ -1,5 +1,6 @@
 package io.raftify.replication.call;
 
+import io.raftify.client.threads.CallPool;
 import io.raftify.node.CallKey;
 import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.NoLeaderException;
@@ -48,7 +49,7 @@ final class TwoDigestProposal extends CompletableFuture<byte[]> {
                 complete(answer);
             } else if (next != null && failure instanceof IdempotencyKeyReusedException) {
                 // Leaves the member's thread, which may be the apply thread.
-                Waiting.whenDone(attempt, this, (none, rejected) -> proposeAgain(next));
+                Waiting.whenDone(attempt, this, CallPool.RETRIES, (none, rejected) -> proposeAgain(next));
             } else {
                 completeExceptionally(failure);
             }

@@ -1,5 +1,6 @@
 package io.raftify.replication.support;
 
+import io.raftify.client.threads.CallPool;
 import io.raftify.client.tracing.AgentTraces;
 import java.time.Duration;
 import java.util.Objects;
@@ -19,14 +20,6 @@ public final class Waiting {
 
     /** The member completes its futures by their deadline; this much later something is broken. */
     private static final Duration GRACE = Duration.ofSeconds(2);
-
-    /**
-     * As of JDK 25 the default of futures. Before, they begin a thread for each task where there are two processors, also if they are
-     * given the common pool by that name.
-     */
-    private static final Executor BESIDE = ForkJoinPool.getCommonPoolParallelism() > 0
-            ? task -> ForkJoinPool.commonPool().execute(task)
-            : new CompletableFuture<>().defaultExecutor();
 
     private Waiting() {}
 
@@ -76,7 +69,7 @@ public final class Waiting {
         @Nullable Object run() throws Throwable;
     }
 
-    /** Runs long work within a {@link Step}, while a spare thread of the common pool runs the steps of other calls. */
+    /** Runs long work within a {@link Step}, while a spare thread of the pool runs the steps of other calls. */
     public static @Nullable Object blocking(Blocking work) throws Throwable {
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
@@ -125,11 +118,6 @@ public final class Waiting {
     }
 
     /** Like {@link #then}, but the action completes the promise itself, unless it throws. */
-    public static <T> void whenDone(CompletableFuture<T> future, CompletableFuture<?> promise, Action<T> action) {
-        whenDone(future, promise, null, action);
-    }
-
-    /** Like {@link #whenDone}, on the given executor if there is one. */
     public static <T> void whenDone(
             CompletableFuture<T> future, CompletableFuture<?> promise, @Nullable Executor executor, Action<T> action) {
         future.whenCompleteAsync(
@@ -141,7 +129,7 @@ public final class Waiting {
                         promise.completeExceptionally(thrown);
                     }
                 },
-                AgentTraces.inCurrentTrace(executor != null ? executor : BESIDE));
+                AgentTraces.inCurrentTrace(executor != null ? executor : CallPool.FUTURES));
     }
 
     public interface Action<T> {

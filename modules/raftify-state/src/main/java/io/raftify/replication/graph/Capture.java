@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -304,10 +303,7 @@ final class Capture {
                     .map(piece -> new Capture(containers, forDigest, tree))
                     .toList();
             captures.forEach(capture -> capture.starts.putAll(starts));
-            count = IntStream.range(0, pieces.size())
-                    .parallel()
-                    .map(i -> each(pieces.get(i), captures.get(i), capturing))
-                    .sum();
+            count = ParallelPieces.sum(pieces.size(), i -> each(pieces.get(i), captures.get(i), capturing));
             for (Capture capture : captures) {
                 tape.append(capture.tape);
                 used.or(capture.used);

@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.internal.DaemonThreads;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateTables;
 import io.raftify.node.StateTablesView;
@@ -10,11 +11,15 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** All stored maps as they were between two commands, for one query on one thread. */
 public final class MapSnapshot implements AutoCloseable {
+
+    private static final Executor EXPIRY =
+            DaemonThreads.named("raftify-query-expiry").onDemand(4);
 
     private final MapSnapshots snapshots;
     private final IdentityHashMap<TableEntries, MapTable> tables = new IdentityHashMap<>();
@@ -53,12 +58,15 @@ public final class MapSnapshot implements AutoCloseable {
             live.forEach((map, table) -> tables.put(map, new MapTable(fixed, table.name(), table.totals())));
             snapshots.opened(this, opened.heapBytes());
         }
-        var unused = ended.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionallyAsync(late -> {
-            unreadable = "It ran for more than " + timeout.toMillis()
-                    + " ms. Read less, or raise the snapshotTimeout of its @ReplicatedQuery.";
-            release();
-            return null;
-        });
+        var unused = ended.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyAsync(
+                        late -> {
+                            unreadable = "It ran for more than " + timeout.toMillis()
+                                    + " ms. Read less, or raise the snapshotTimeout of its @ReplicatedQuery.";
+                            release();
+                            return null;
+                        },
+                        EXPIRY);
         snapshots.current(this);
     }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * watches deadlines, so that there are no locks and everything keeps its order.
  */
 final class InProcessMemberTransport implements MemberTransport {
+
+    private static final Executor AFTER_CLOSE =
+            DaemonThreads.named("raftify-closed-network").onDemand(4);
 
     private static final Logger log = LoggerFactory.getLogger(InProcessMemberTransport.class);
 
@@ -247,7 +250,7 @@ final class InProcessMemberTransport implements MemberTransport {
     void fail(OutgoingCall call, String why) {
         Runnable end = () -> call.failed(CallFailure.Kind.NOT_SENT, why);
         if (!run(end)) {
-            ForkJoinPool.commonPool().execute(end);
+            AFTER_CLOSE.execute(end);
         }
     }
 }
