@@ -9,6 +9,7 @@ import io.raftify.replication.BulkProgress.State;
 import io.raftify.replication.encoding.exact.ValueChecksum;
 import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.stored.ValueSize;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -18,8 +19,6 @@ import java.util.function.Function;
 final class BatchSender<T> {
 
     private static final long TARGET_BYTES = 512 << 10;
-    private static final int MAX_RETRIES = 10;
-    private static final long BACKOFF_MILLIS = 100;
 
     private static final String NEW_JOB_ADVICE =
             " Only the latest job can be resumed. Before you send under any other name, remove the items that are already imported from the source, or they are imported twice.";
@@ -149,15 +148,17 @@ final class BatchSender<T> {
 
     /** A batch is safe to repeat, because its offset identifies its items. */
     private BulkProgress call(Batch<T> batch) {
-        for (int retries = 0; ; retries++) {
+        BatchRetries retries = new BatchRetries();
+        long started = System.nanoTime();
+        while (true) {
             try {
                 return command.apply(batch);
             } catch (OutcomeUnknownException | NoLeaderException | OverloadedException temporary) {
-                if (retries == MAX_RETRIES) {
+                if (!retries.retriesAfter(temporary, Duration.ofNanos(System.nanoTime() - started))) {
                     throw temporary;
                 }
                 try {
-                    Thread.sleep(BACKOFF_MILLIS * retries);
+                    Thread.sleep(retries.pauseMillis());
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
                     throw temporary;

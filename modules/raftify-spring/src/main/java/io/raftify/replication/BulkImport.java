@@ -70,8 +70,9 @@ public final class BulkImport {
     private @Nullable Long checksum;
 
     /**
-     * Sends the items to the command in batches that fit a log entry, and returns when all are imported. It retries after an unknown
-     * outcome, an election or an overload, up to ten times in a row. After any exception or a crash, call it again, on any member,
+     * Sends the items to the command in batches that fit a log entry, and returns when all are imported. It retries a batch up to ten
+     * times after an unknown outcome. If an election or an overload refuses the batch, it gives up only after both ten retries and a
+     * minute. After any exception or a crash, call it again, on any member,
      * with the same name and the same items in the same order: it skips those that were imported.
      *
      * <p>Only the latest job can be resumed. Under any other name, all items are imported, even those that an earlier job has imported.
