@@ -117,6 +117,8 @@ networkPolicy:
 
 # How long a pod may take to start. That includes restoring a backup and building indexes.
 startupSeconds: 600
+# How long the liveness probe may fail before a pod restarts. Under overload, the probe waits behind the requests.
+livenessSeconds: 300
 env: []
 envFrom: []
 volumes: []

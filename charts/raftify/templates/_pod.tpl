@@ -66,7 +66,9 @@ spec:
         failureThreshold: {{ div $values.startupSeconds 2 | add1 }}
       livenessProbe:
         httpGet: {path: {{ $values.http.actuatorPath }}/health/liveness, port: {{ $actuator }}}
+        periodSeconds: 10
         timeoutSeconds: 5
+        failureThreshold: {{ div (add ($values.livenessSeconds | default 300) 9) 10 }}
       readinessProbe:
         httpGet: {path: {{ $values.http.actuatorPath }}/health/readiness, port: {{ $actuator }}}
         timeoutSeconds: 5

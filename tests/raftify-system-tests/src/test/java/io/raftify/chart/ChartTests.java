@@ -90,6 +90,26 @@ class ChartTests {
 
     @Test
     @Tag("slow")
+    void livenessProbeToleratesFiveMinutesOfFailuresUnlessAValueSetsTheTime() throws Exception {
+        assertLivenessThreshold(30, "--set=clients.enabled=true");
+        assertLivenessThreshold(3, "--set=clients.enabled=true,livenessSeconds=30");
+        assertLivenessThreshold(1, "--set=clients.enabled=true,livenessSeconds=1");
+        // An upgrade with --reuse-values lacks the value.
+        assertLivenessThreshold(30, "--set=clients.enabled=true,livenessSeconds=null");
+    }
+
+    private static void assertLivenessThreshold(int failures, String values) throws Exception {
+        Release release = Release.render(values);
+        for (JsonNode pod : List.of(release.memberTemplate(), release.clientTemplate())) {
+            JsonNode probe = pod.at("/spec/containers/0/livenessProbe");
+            assertThat(probe.path("failureThreshold").asInt(3)).isEqualTo(failures);
+            assertThat(probe.path("periodSeconds").asInt()).isEqualTo(10);
+            assertThat(probe.path("httpGet")).isEqualTo(pod.at("/spec/containers/0/startupProbe/httpGet"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void onlyPodsBeyondTheFoundersJoin() throws Exception {
         Release release = Release.render("--set=members.replicas=5");
 
@@ -135,7 +155,7 @@ class ChartTests {
             false | members.replicas=5
             false | members.resources.limits.memory=2Gi
             false | members.javaOptions=-Xmx2g -Dshop.fee=1 -Xss1m
-            false | members.unreadySeconds=9,startupSeconds=60,http.actuatorPath=/manage
+            false | members.unreadySeconds=9,startupSeconds=60,livenessSeconds=30,http.actuatorPath=/manage
             false | clients.enabled=true,clients.config.shop.fee=2
             """)
     void onlyTheConfigurationOfTheApplicationChangesTheRevision(boolean changes, String values) throws Exception {
