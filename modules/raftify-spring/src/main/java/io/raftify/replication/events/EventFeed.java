@@ -6,7 +6,6 @@ import io.raftify.client.wire.WatchPosition;
 import io.raftify.client.wire.WatchRequest;
 import io.raftify.replication.encoding.exact.InexactValues;
 import io.raftify.replication.support.Compatibility;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +62,7 @@ public final class EventFeed {
     private volatile int streams;
 
     // Shared with the apply thread.
-    private List<Object> queued = new ArrayList<>();
+    private final Backlog<Object> queued = new Backlog<>();
     private long overflow;
     private long lastIndex;
 
@@ -168,21 +167,11 @@ public final class EventFeed {
 
     /** Moves what the apply thread has queued to the buffer. */
     public void collect() {
-        List<Object> items;
-        long lost;
-        synchronized (this) {
-            items = queued;
-            queued = new ArrayList<>();
-            lost = overflow;
-            overflow = 0;
-        }
-        if (lost > 0) {
-            evictAll();
-            next += lost;
-            first = next;
-        }
-        for (Object item : items) {
-            Entry entry = entry(item);
+        // One item at a time, so that the garbage collector can still take the others. Without items, there can still
+        // be a gap.
+        for (int left = Math.max(1, queued.size()); left > 0; left--) {
+            Object item = take();
+            Entry entry = item != null ? entry(item) : null;
             if (entry == null) {
                 continue;
             }
@@ -192,6 +181,29 @@ public final class EventFeed {
             }
             ring[slot(next++)] = entry;
         }
+    }
+
+    /** Removes the next queued item, and records any gap before it. Returns null if there is none. */
+    private @Nullable Object take() {
+        Object item;
+        long lost;
+        synchronized (this) {
+            item = queued.peekFirst();
+            lost = overflow;
+            overflow = 0;
+            if (item != null) {
+                queued.removeFirst();
+            } else {
+                lost += queued.size();
+                queued.clear();
+            }
+        }
+        if (lost > 0) {
+            evictAll();
+            next += lost;
+            first = next;
+        }
+        return item;
     }
 
     /** Returns null for an event that no client has asked for since the recording started. */

@@ -4,8 +4,6 @@ import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.Resync;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +25,7 @@ public final class EventQueue {
     private record Connection(@Nullable RaftNode node, Consumer<Object> listeners) {}
 
     private final ScheduledExecutorService executor = DaemonThreads.executor("raftify-events", 1);
-    private final Deque<Object> queue = new ArrayDeque<>();
+    private final Backlog<Object> queue = new Backlog<>();
     private final UnaryOperator<Object> copy;
 
     private volatile @Nullable Connection connection;
@@ -39,6 +37,7 @@ public final class EventQueue {
     /** Never decreases: a repair applies entries a second time. */
     private long lastIndex;
 
+    private long lastQueuedIndex;
     private boolean draining;
     private boolean overflowReported;
     private long dropped;
@@ -84,7 +83,7 @@ public final class EventQueue {
     synchronized void applied(long index, List<Object> events) {
         if (index <= lastIndex) {
             if (live && !(queue.peekLast() instanceof Resync)) {
-                enqueue(List.of(new Resync(index)));
+                enqueue(index, List.of(new Resync(index)));
             }
             return;
         }
@@ -96,18 +95,23 @@ public final class EventQueue {
 
     private void offer(long index, List<Object> events, UnaryOperator<Object> copier) {
         if (queue.size() + events.size() <= CAPACITY) {
-            enqueue(events.stream().map(copier).toList());
+            enqueue(index, events.stream().map(copier).toList());
             return;
         }
-        dropped += queue.size() + events.size();
+        dropped += events.size();
+        replaceWithResync(index, "more than " + CAPACITY + " were queued");
+    }
+
+    private void replaceWithResync(long index, String cause) {
+        dropped += queue.size();
         queue.clear();
-        enqueue(List.of(new Resync(index)));
+        enqueue(index, List.of(new Resync(index)));
         if (!overflowReported) {
             overflowReported = true;
             log.warn(
-                    "Events up to entry {} were dropped because more than {} were queued; listeners receive a Resync instead. Move slow work out of the listeners.",
+                    "Events up to entry {} were dropped because {}; listeners receive a Resync instead. Move slow work out of the listeners.",
                     index,
-                    CAPACITY);
+                    cause);
         }
     }
 
@@ -139,12 +143,13 @@ public final class EventQueue {
                 if (queue.peekLast() instanceof Resync) {
                     queue.removeLast();
                 }
-                enqueue(List.of(new Resync(status.appliedIndex())));
+                enqueue(status.appliedIndex(), List.of(new Resync(status.appliedIndex())));
             }
         }
     }
 
-    private void enqueue(List<Object> events) {
+    private void enqueue(long index, List<Object> events) {
+        lastQueuedIndex = index;
         queue.addAll(events);
         if (!draining) {
             draining = true;
@@ -165,7 +170,15 @@ public final class EventQueue {
     private synchronized @Nullable Object next() {
         draining = !queue.isEmpty();
         overflowReported &= draining;
-        return queue.poll();
+        while (!queue.isEmpty()) {
+            Object event = queue.peekFirst();
+            if (event != null) {
+                queue.removeFirst();
+                return event;
+            }
+            replaceWithResync(lastQueuedIndex, "the heap had no room for them");
+        }
+        return null;
     }
 
     boolean isDispatcherThread() {

@@ -3,8 +3,6 @@ package io.raftify.replication.events;
 import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.isolation.StateExits;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 
 /** Keeps the events of a command from the listeners until they may leave the member. Thread-safe. */
@@ -15,7 +13,7 @@ public final class HeldEvents {
     private final AfterApply target;
     private final StateExits exits;
     private final Exposure exposure;
-    private final Deque<Held> held = new ArrayDeque<>();
+    private final Backlog<Held> held = new Backlog<>();
     private final EventHashes hashes = new EventHashes();
     private int events;
 
@@ -41,10 +39,12 @@ public final class HeldEvents {
                 || events + published.size() > EventQueue.CAPACITY) {
             skipped();
         } else {
-            if (!held.isEmpty() && held.getLast().events.isEmpty()) {
+            Held last = held.peekLast();
+            if (last != null && last.events.isEmpty()) {
                 held.removeLast();
             }
-            held.add(new Held(index, published.stream().map(exits::event).toList()));
+            held.addAll(
+                    List.of(new Held(index, published.stream().map(exits::event).toList())));
             events += published.size();
             target.waiters().stateChanged();
         }
@@ -52,10 +52,18 @@ public final class HeldEvents {
 
     /** Passes on what may leave the member. Returns whether events still wait. */
     public synchronized boolean release() {
-        while (!held.isEmpty() && mayLeave(held.element())) {
-            Held next = held.remove();
-            events -= next.events.size();
-            target.applied(next.index, next.events);
+        while (!held.isEmpty()) {
+            Held next = held.peekFirst();
+            if (next == null) {
+                clear();
+                target.skipped();
+            } else if (mayLeave(next)) {
+                held.removeFirst();
+                events -= next.events.size();
+                target.applied(next.index, next.events);
+            } else {
+                break;
+            }
         }
         return events > 0;
     }
@@ -67,6 +75,10 @@ public final class HeldEvents {
     /** The state is about to be replaced, so nothing will confirm the events that wait. */
     public synchronized void discard() {
         release();
+        clear();
+    }
+
+    private void clear() {
         held.clear();
         events = 0;
     }

@@ -1,0 +1,129 @@
+package io.raftify.replication.events;
+
+import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue whose items the garbage collector takes before the heap runs out. Only the collector knows what they cost, because they can
+ * share objects with each other and with the state. A lost item keeps its place, and reads as null. Thread-safe.
+ *
+ * <p>Each item has its own soft reference, so that a thread which is using the queue does not keep all items alive. The JVM also
+ * clears a soft reference that is merely old, and measures its age from the collection before its last use. So the items are refreshed
+ * every second, and at the first addition after a collection.
+ */
+final class Backlog<T> {
+
+    /** Uses the JDK's delay thread, because the work is short and never blocks. */
+    private static final Executor NEXT_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+    // Shares of the maximum heap that are in use, garbage included.
+    private static final double ROOMY = 0.5;
+    private static final double NEARLY_FULL = 0.9;
+
+    private final Deque<Item<T>> items = new ArrayDeque<>();
+    private WeakReference<Object> untilCollection = new WeakReference<>(new Object());
+    private boolean scheduled;
+
+    private static final class Item<T> {
+
+        /** Null for an item that is never lost. */
+        private final @Nullable SoftReference<T> soft;
+
+        private @Nullable T strong;
+
+        Item(T value, boolean losable) {
+            this.soft = losable ? new SoftReference<>(value) : null;
+            this.strong = losable ? null : value;
+        }
+
+        @Nullable T get() {
+            return soft != null ? soft.get() : strong;
+        }
+
+        void refresh(double usedHeap) {
+            if (soft != null) {
+                // A concurrent collector keeps what is read during its cycle, even if the heap then runs out.
+                T value = usedHeap < NEARLY_FULL ? soft.get() : null;
+                strong = usedHeap < ROOMY ? value : null;
+            }
+        }
+    }
+
+    /** Items that find the queue empty are never lost, so a reader that keeps up misses nothing. */
+    synchronized void addAll(List<? extends T> added) {
+        if (untilCollection.refersTo(null)) {
+            refresh();
+        }
+        boolean behind = !items.isEmpty();
+        for (T value : added) {
+            items.add(new Item<>(value, behind));
+        }
+        if (behind && !scheduled) {
+            scheduled = true;
+            refreshLater(new WeakReference<>(this));
+        }
+    }
+
+    /** Returns null if the queue is empty or the item is lost. */
+    synchronized @Nullable T peekFirst() {
+        return items.isEmpty() ? null : items.getFirst().get();
+    }
+
+    /** Returns null if the queue is empty or the item is lost. */
+    synchronized @Nullable T peekLast() {
+        return items.isEmpty() ? null : items.getLast().get();
+    }
+
+    synchronized void removeFirst() {
+        items.removeFirst();
+    }
+
+    synchronized void removeLast() {
+        items.removeLast();
+    }
+
+    synchronized void clear() {
+        items.clear();
+    }
+
+    synchronized int size() {
+        return items.size();
+    }
+
+    synchronized boolean isEmpty() {
+        return items.isEmpty();
+    }
+
+    /** The reference is weak, so that the queue of a closed application can be collected. */
+    private static void refreshLater(WeakReference<Backlog<?>> reference) {
+        NEXT_SECOND.execute(() -> {
+            Backlog<?> backlog = reference.get();
+            if (backlog != null && backlog.refreshOnSchedule()) {
+                refreshLater(reference);
+            }
+        });
+    }
+
+    /** Returns whether the schedule continues. */
+    private synchronized boolean refreshOnSchedule() {
+        refresh();
+        scheduled = !items.isEmpty();
+        return scheduled;
+    }
+
+    private void refresh() {
+        Runtime runtime = Runtime.getRuntime();
+        double usedHeap = (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
+        for (Item<T> item : items) {
+            item.refresh(usedHeap);
+        }
+        untilCollection = new WeakReference<>(new Object());
+    }
+}
