@@ -32,6 +32,10 @@ record Audit(RandomOrders orders, List<Job> jobs, long acknowledged, long unknow
                 : this;
     }
 
+    Audit plus(ArrivalCounts counts) {
+        return new Audit(orders, jobs, acknowledged + counts.succeeded(), unknown + counts.unknown());
+    }
+
     void check(ShopClient client) {
         for (Job job : jobs) {
             if (job.saves()) {

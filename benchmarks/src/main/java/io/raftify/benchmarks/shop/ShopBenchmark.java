@@ -45,6 +45,8 @@ public final class ShopBenchmark {
 
             benchmarks/run-shop layer [options]
               measures the time and the allocated bytes of each command in one JVM; its --help lists the options
+            benchmarks/run-shop arrivals [options]
+              offers orders at fixed rates, also beyond the capacity; its --help lists the options
             """;
 
     private static final List<String> PARTS = List.of("place", "checkout", "save", "page");

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Import;
 
@@ -63,6 +64,11 @@ public class Shop implements Sized {
     @ReplicatedCommand(value = "shop.place", atomic = true)
     public Receipt place(@IdempotencyKey UUID key, Order order) {
         return book(order);
+    }
+
+    @ReplicatedCommand(value = "shop.place-async", atomic = true)
+    public CompletableFuture<Receipt> placeAsync(@IdempotencyKey UUID key, Order order) {
+        return CompletableFuture.completedFuture(book(order));
     }
 
     @ReplicatedCommand(value = "shop.place-all", atomic = true)
