@@ -4,8 +4,11 @@ import static io.raftify.compatibility.ReleasedBehaviorTests.assertObserved;
 import static io.raftify.compatibility.ReleasedBehaviorTests.byDefault;
 
 import com.example.behavior.Program;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks what each {@link Program} says about the releases. No current product code runs here, so only a changed program can fail. */
 @Tag("slow")
@@ -30,12 +33,14 @@ class RecordedBehaviorTests {
                 program -> program.brokenOnPreview6().isEmpty() ? byDefault(program) : program.brokenOnPreview6());
     }
 
-    @Test
-    void preview7BehavesAsRecorded() throws Exception {
+    static Stream<Release> releasesFromPreview7() {
+        return Release.all().stream().dropWhile(release -> !release.equals(Release.PREVIEW_7));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesFromPreview7")
+    void laterReleaseBehavesAsRecorded(Release release) throws Exception {
         assertObserved(
-                "preview-7",
-                ReleaseBuild.of(Release.PREVIEW_7).recorderClassPath(),
-                "",
-                ReleasedBehaviorTests::byDefault);
+                release.name(), ReleaseBuild.of(release).recorderClassPath(), "", ReleasedBehaviorTests::byDefault);
     }
 }

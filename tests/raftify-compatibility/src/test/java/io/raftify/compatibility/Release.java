@@ -19,16 +19,28 @@ record Release(String name, String revision, int formatLevel) {
     static final Release PREVIEW_5 = new Release("preview-5", "303b952f", 4);
     static final Release PREVIEW_6 = new Release("preview-6", "98686418", 4);
     static final Release PREVIEW_7 = new Release("preview-7", "764bc216", 4);
+    static final Release PREVIEW_8 = new Release("preview-8", "293261dc", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7);
+        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7, PREVIEW_8);
     }
 
-    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one. */
+    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
     static Stream<Release> tested() {
         String only = System.getProperty("raftify.release.only");
+        if ("latest".equals(only)) {
+            return Stream.of(latest());
+        }
         return all().stream().filter(release -> only == null || release.name.equals(only));
+    }
+
+    /** The {@link #tested} releases, and the one before each. */
+    static List<Release> testedWithPredecessors() {
+        return tested().map(all()::indexOf)
+                .flatMap(index -> all().subList(Math.max(0, index - 1), index + 1).stream())
+                .distinct()
+                .toList();
     }
 
     static Release latest() {

@@ -38,7 +38,7 @@ class ReleasedChecksTests {
         List<Start> sample = sampleThatStarts(beans, refused);
 
         List<String> unlisted = new ArrayList<>();
-        for (Release release : Release.all()) {
+        for (Release release : Release.testedWithPredecessors()) {
             List<Pattern> listed = listedFrom(release);
             for (Start start : startedBy(release, beans, refused, sample)) {
                 if (listed.stream()

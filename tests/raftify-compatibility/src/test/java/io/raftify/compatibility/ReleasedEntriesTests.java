@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 
@@ -55,11 +58,16 @@ class ReleasedEntriesTests {
     private final int port = FreePorts.one();
     private final List<MemberProcess> members = new ArrayList<>();
 
+    /** The application needs preview 5 or a later release. */
+    static Stream<Release> releases() {
+        return Release.tested().filter(Release::hasStandbys);
+    }
+
     @BeforeAll
-    static void compileAgainstPreview5() throws Exception {
+    static void compileAgainstTheOldestTestedRelease() throws Exception {
         FileSystemUtils.deleteRecursively(WORK);
         Path classes = Files.createDirectories(WORK.resolve("hotel"));
-        ReleaseBuild build = ReleaseBuild.of(Release.PREVIEW_5);
+        ReleaseBuild build = ReleaseBuild.of(releases().findFirst().orElse(Release.PREVIEW_5));
         application.add(classes);
         build.testDependencies("raftify-spring").stream()
                 .filter(jar -> jar.getFileName().toString().matches(VALIDATION))
@@ -86,19 +94,10 @@ class ReleasedEntriesTests {
         members.forEach(member -> member.stop(false));
     }
 
-    @Test
-    void entriesOfPreview5KeepTheirEffect() throws Exception {
-        assertReplayed(Release.PREVIEW_5, ON_PREVIEW_5);
-    }
-
-    @Test
-    void entriesOfPreview6KeepTheirEffect() throws Exception {
-        assertReplayed(Release.PREVIEW_6, ON_PREVIEW_6);
-    }
-
-    @Test
-    void entriesOfPreview7KeepTheirEffect() throws Exception {
-        assertReplayed(Release.PREVIEW_7, ON_PREVIEW_6);
+    @ParameterizedTest
+    @MethodSource("releases")
+    void entriesOfAReleaseKeepTheirEffect(Release release) throws Exception {
+        assertReplayed(release, release.equals(Release.PREVIEW_5) ? ON_PREVIEW_5 : ON_PREVIEW_6);
     }
 
     @Test
