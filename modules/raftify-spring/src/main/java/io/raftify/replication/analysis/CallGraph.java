@@ -96,6 +96,7 @@ public final class CallGraph {
     private final Map<AbstractInsnNode, Node> meanings = new HashMap<>();
     private final Set<Body> found = new HashSet<>();
     private final Deque<Body> unread = new ArrayDeque<>();
+    private Predicate<Class<?>> isRead = type -> true;
     private boolean mayUseOrder;
 
     /**
@@ -132,6 +133,11 @@ public final class CallGraph {
 
     static void fail(Throwable reason) {
         throw reason instanceof UnknownReachException known ? known : new UnknownReachException(reason.toString());
+    }
+
+    /** Calls still lead to the methods of other classes, but those methods lead nowhere. Call this before adding any code. */
+    void restrictTo(Predicate<Class<?>> classes) {
+        isRead = classes;
     }
 
     /** Like {@link #instantiate}, for an existing object that only the application's code calls. */
@@ -420,7 +426,7 @@ public final class CallGraph {
             if (!Modifier.isAbstract(body.method().access)
                     && (strict || declared.stream().noneMatch(other -> overrides(other, body)))) {
                 link(from, body);
-                if (found.add(body)) {
+                if (isRead.test(body.owner()) && found.add(body)) {
                     unread.add(body);
                 }
             }

@@ -27,24 +27,32 @@ public final class CallSearch {
             "\\[.*|java\\.util\\.(Optional|ArrayList|(Linked)?Hash(Map|Set)|ImmutableCollections\\$(List|Set|Map)\\w+)");
 
     private final Collaborators collaborators;
+    private final RelevantClasses relevant;
 
     /**
      * Prepares the search.
      *
      * @param beans the classes whose methods will be searched
+     * @param wanted the methods to look for
      * @param ownForm the interface of beans that serialize themselves
      */
-    public CallSearch(ClassFiles files, Application application, Collection<Class<?>> beans, Class<?> ownForm) {
+    public CallSearch(
+            ClassFiles files,
+            Application application,
+            Collection<Class<?>> beans,
+            Collection<Method> wanted,
+            Class<?> ownForm) {
         ApplicationCode code = new ApplicationCode(Stream.concat(application.replicatedTypes().stream(), beans.stream())
                 .toList());
         StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
         this.collaborators = new Collaborators(files.open(), application, code, state, unread -> {}, SAFE_CONTAINERS);
+        this.relevant = RelevantClasses.find(collaborators, beans, wanted);
     }
 
-    /** Returns a test for the methods that can run when this method is called on that bean. */
+    /** Returns a test for the wanted methods that can run when this method is called on that bean. */
     public Predicate<Method> from(Class<?> bean, Method method) {
         List<Signature> entry = List.of(CallGraph.signatureOf(bean, method));
-        CallGraph graph = collaborators.follow(entry).graph();
+        CallGraph graph = collaborators.follow(entry, relevant::contains).graph();
         Set<Node> reached = Walk.from(entry, node -> graph.successors(node).stream());
         return wanted -> reached.stream().anyMatch(node -> standsFor(node, wanted));
     }

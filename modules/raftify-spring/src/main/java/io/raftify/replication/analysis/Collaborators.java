@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.Advised;
@@ -52,8 +53,14 @@ record Collaborators(
 
     /** Reads all code and objects that the entries lead to. */
     HeldObjects follow(Collection<Signature> entries) {
+        return follow(entries, type -> true);
+    }
+
+    /** The same, but reads only the methods of the accepted classes. */
+    HeldObjects follow(Collection<Signature> entries, Predicate<Class<?>> classes) {
         HeldObjects objects = new HeldObjects(files, code::contains, this);
         CallGraph graph = objects.graph();
+        graph.restrictTo(classes);
         for (Application.Bean bean : application.replicatedBeans()) {
             // A call through an interface reaches the bean only where it was injected.
             graph.receive(bean.type(), named -> !named.isInterface() && code.contains(named));

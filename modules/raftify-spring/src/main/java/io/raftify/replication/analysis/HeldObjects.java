@@ -165,7 +165,7 @@ public final class HeldObjects {
         }
         if (!Modifier.isStatic(field.getModifiers())) {
             entered.add(field.getDeclaringClass(), field);
-        } else if (isSafeToRead(field)) {
+        } else if (hasObjectsOf(field.getDeclaringClass()) || isSafeToRead(field, files)) {
             statics.computeIfAbsent(field, unused -> valueOf(field, field.getDeclaringClass()));
         }
         valuesOf(field).forEach(value -> add(new Access(field, false), value));
@@ -180,19 +180,18 @@ public final class HeldObjects {
      * Reading a static field may run its class's initializer earlier than the application would. That is accepted for the holder of a
      * clock or a bean, if it calls nothing but {@code java.time}.
      */
-    private boolean isSafeToRead(Field field) {
+    static boolean isSafeToRead(Field field, ClassFiles files) {
         Class<?> owner = field.getDeclaringClass();
-        return hasObjectsOf(owner)
-                || (!Modifier.isFinal(field.getModifiers())
-                        && Modifier.isAbstract(field.getType().getModifiers())
-                        && owner.getSuperclass() == Object.class
-                        && Instructions.methods(files.of(owner), "<clinit>")
-                                .flatMap(Instructions::of)
-                                .noneMatch(instruction -> (instruction instanceof MethodInsnNode call
-                                                && !call.owner.startsWith("java/time/"))
+        return !Modifier.isFinal(field.getModifiers())
+                && Modifier.isAbstract(field.getType().getModifiers())
+                && owner.getSuperclass() == Object.class
+                && Instructions.methods(files.of(owner), "<clinit>")
+                        .flatMap(Instructions::of)
+                        .noneMatch(instruction ->
+                                (instruction instanceof MethodInsnNode call && !call.owner.startsWith("java/time/"))
                                         || (instruction instanceof FieldInsnNode read
                                                 && read.getOpcode() == Opcodes.GETSTATIC
-                                                && !read.owner.startsWith("java/"))));
+                                                && !read.owner.startsWith("java/")));
     }
 
     private void follow(Node holder, Object value) {
@@ -209,12 +208,16 @@ public final class HeldObjects {
             }
         } else if (application.test(type) && !Proxy.isProxyClass(type)) {
             hold(value);
-        } else if (type.getName().startsWith("kotlin.") && type.getName().endsWith("LazyImpl")) {
-            // Kotlin's 'by lazy' holds its initializer, and later its value.
+        } else if (isKotlinLazy(type)) {
             addFields(holder, value);
         } else if (seen.add(value)) {
             guide.contentOf(value).forEach(element -> add(holder, element));
         }
+    }
+
+    /** Kotlin's {@code by lazy} holds its initializer, and later its value. */
+    static boolean isKotlinLazy(Class<?> type) {
+        return type.getName().startsWith("kotlin.") && type.getName().endsWith("LazyImpl");
     }
 
     private void addFields(Node holder, Object value) {

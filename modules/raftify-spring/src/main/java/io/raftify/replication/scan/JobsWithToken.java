@@ -47,7 +47,9 @@ final class JobsWithToken {
             return Map.of();
         }
         List<Class<?>> owners = jobs.stream().<Class<?>>map(Job::bean).toList();
-        CallSearch search = new CallSearch(files, application, owners, StreamedState.class);
+        List<Method> wanted =
+                Stream.concat(Stream.of(TOKEN), jobs.stream().map(Job::method)).toList();
+        CallSearch search = new CallSearch(files, application, owners, wanted, StreamedState.class);
         Map<Job, TokenUse> uses = new HashMap<>();
         for (Job job : jobs) {
             try {

@@ -77,6 +77,14 @@ public final class ApplicationCode {
                                         && sources.contains(Classes.locationOf(type)))));
     }
 
+    /** Like {@link #contains}, for an internal name. It loads only a class in raftify's packages, with the loader of {@code user}. */
+    public boolean mayContain(String internalName, Class<?> user) {
+        if (internalName.replace('/', '.').startsWith(RAFTIFY)) {
+            return Classes.loadIfPresent(user, internalName).anyMatch(this::contains);
+        }
+        return !internalName.startsWith("[") && !isLibrary(internalName);
+    }
+
     /** Whether the class is also in a bean's jar, or below the same two package names. */
     public boolean isNearABean(Class<?> type) {
         return contains(type)

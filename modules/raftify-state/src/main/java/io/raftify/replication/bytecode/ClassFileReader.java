@@ -59,14 +59,18 @@ public final class ClassFileReader {
     }
 
     private static Optional<ClassNode> read(String internalName, Class<?> user, int options) {
+        return fromLoader(internalName, user).map(bytes -> {
+            ClassNode node = new ClassNode();
+            readerOf(internalName, bytes).accept(node, options);
+            return node;
+        });
+    }
+
+    /** The file as the loader of {@code user} finds it. */
+    static Optional<byte[]> fromLoader(String internalName, Class<?> user) {
         ClassLoader loader = user.getClassLoader();
         String file = internalName + ".class";
-        return bytes(loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file))
-                .map(bytes -> {
-                    ClassNode node = new ClassNode();
-                    readerOf(internalName, bytes).accept(node, options);
-                    return node;
-                });
+        return bytes(loader != null ? loader.getResourceAsStream(file) : user.getResourceAsStream("/" + file));
     }
 
     /** The file as the module of {@code user} finds it. */

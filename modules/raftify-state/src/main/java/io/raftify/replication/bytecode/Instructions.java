@@ -26,7 +26,9 @@ public final class Instructions {
 
     /** The methods of the class itself whose name and descriptor begin with this text. */
     public static Stream<MethodNode> methods(ClassNode owner, String beginning) {
-        return owner.methods.stream().filter(method -> (method.name + method.desc).startsWith(beginning));
+        return owner.methods.stream()
+                .filter(method -> beginning.startsWith(method.name) || method.name.startsWith(beginning))
+                .filter(method -> (method.name + method.desc).startsWith(beginning));
     }
 
     /** The method that a call names, or those that a lambda or a method reference names. */

@@ -1,0 +1,274 @@
+package io.raftify.replication.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.leadership.LeaderOnlyAdvisor;
+import io.raftify.leadership.Leadership;
+import io.raftify.leadership.work.LeaderWork.TokenUse;
+import io.raftify.replication.analysis.ClassFiles;
+import io.raftify.replication.codec.CborCommandCodec;
+import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.encoding.format.CborFormat;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+/** The search for jobs in an application of three jars, each with its own package root. Each paragraph of a source is a file. */
+@NullMarked
+@Tag("extended")
+class JobsWithTokenTests {
+
+    private static final String LIBRARY = """
+            interface Listener { void done(); }
+
+            class Renderer { public static void render() { Layout.arrange(); } }
+
+            class Layout { static void arrange() { Fonts.load(); } }
+
+            class Fonts { static void load() {} }
+
+            class Printer { public static void print(Listener listener) { Spooler.finish(listener); } }
+
+            class Spooler { static void finish(Listener listener) { listener.done(); } }
+
+            class Retry { public static void attempt(Runnable action) { action.run(); } }
+
+            class Engine {
+                private final Registry registry = new Registry();
+                public void register(Runnable hook) { registry.hooks.add(hook); }
+                public void process() { registry.fire(); }
+            }
+
+            class Registry {
+                final List<Runnable> hooks = new ArrayList<>();
+                void fire() { hooks.forEach(Runnable::run); }
+            }
+
+            class Global {
+                public static Runnable hook;
+                public static void fire() { hook.run(); }
+            }
+
+            class Quiet implements Listener { public void done() {} }
+
+            class Listeners { public static Listener quiet() { return new Quiet(); } }
+            """;
+
+    private static final String HELPERS = """
+            class Upload { public void send(Object leadership) { Fence.check(leadership); } }
+
+            class Fence { static void check(Object leadership) { ((Leadership) leadership).token(); } }
+            """;
+
+    private static final String APPLICATION = """
+            record UsesHelper(Leadership leadership) {
+                @LeaderOnly public void job() { Renderer.render(); new Upload().send(leadership); }
+                @LeaderOnly public void plain() { Renderer.render(); }
+            }
+
+            record PassesLambda(Leadership leadership) {
+                @LeaderOnly public void job() { Printer.print(() -> leadership.token()); }
+                @LeaderOnly public void plain() { Printer.print(() -> {}); }
+            }
+
+            record FencedListener(Leadership leadership) implements Listener {
+                public void done() { leadership.token(); }
+            }
+
+            record PassesNewObject(Leadership leadership) {
+                @LeaderOnly public void job() { Printer.print(new FencedListener(leadership)); }
+                @LeaderOnly public void plain() { Printer.print(new Quiet()); }
+            }
+
+            record PassesBean(Listener listener) {
+                @LeaderOnly public void job() { Printer.print(listener); }
+                @LeaderOnly public void plain() { Printer.print(Listeners.quiet()); }
+            }
+
+            record FencedTask(Leadership leadership) implements Runnable {
+                public void run() { leadership.token(); }
+            }
+
+            record PassesRunnable(Runnable task) {
+                @LeaderOnly public void job() { Retry.attempt(task); }
+                @LeaderOnly public void plain() { Retry.attempt(() -> {}); }
+            }
+
+            class Registration {
+                public Registration(Engine engine, Leadership leadership) { engine.register(() -> leadership.token()); }
+            }
+
+            record UsesEngine(Engine engine) {
+                @LeaderOnly public void job() { engine.process(); }
+            }
+
+            class GlobalRegistration {
+                public GlobalRegistration(Leadership leadership) { Global.hook = () -> leadership.token(); }
+            }
+
+            class UsesGlobal {
+                @LeaderOnly public void job() { Global.fire(); }
+            }
+
+            class Mailer implements Listener, Runnable {
+                @LeaderOnly public void done() { Renderer.render(); }
+                @LeaderOnly public void run() { Renderer.render(); }
+            }
+
+            record CallsMailer(Mailer mailer) {
+                @LeaderOnly public void job() { Renderer.render(); mailer.done(); }
+            }
+
+            record Tasks(Runnable next) {}
+
+            record CallsSuppliedTask(Tasks tasks) {
+                @LeaderOnly public void job() { tasks.next().run(); }
+            }
+
+            class Renders {
+                @LeaderOnly public void plain() { Renderer.render(); }
+            }
+            """;
+
+    private static final Pattern TYPE_NAME = Pattern.compile("\\w+ (\\w+)");
+    private static final List<URL> jars = new ArrayList<>();
+
+    private static final class Loader extends URLClassLoader {
+
+        Loader() {
+            super(jars.toArray(URL[]::new), JobsWithTokenTests.class.getClassLoader());
+        }
+
+        boolean hasLoaded(String name) {
+            return findLoadedClass(name) != null;
+        }
+    }
+
+    private final Loader loader = new Loader();
+
+    @BeforeAll
+    static void buildJars(@TempDir Path work) throws IOException {
+        String leadership = "import io.raftify.leadership.*;";
+        List<String> classPath = new ArrayList<>(List.of(System.getProperty("java.class.path")));
+        addJar(work, classPath, "org.paper", "import java.util.*;", LIBRARY);
+        addJar(work, classPath, "net.shared", leadership, HELPERS);
+        addJar(work, classPath, "com.shop", leadership + "import org.paper.*; import net.shared.*;", APPLICATION);
+    }
+
+    @AfterEach
+    void closeJars() throws IOException {
+        loader.close();
+    }
+
+    @Test
+    void findsAHelperThatIsNoBeanInAnotherJarAndPackageRoot() throws Exception {
+        assertThat(search("UsesHelper")).isEqualTo(Map.of("job", TokenUse.OWN));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PassesLambda",
+                "PassesNewObject",
+                "PassesBean FencedListener",
+                "PassesRunnable FencedTask",
+                "UsesEngine org.paper.Engine Registration",
+                "UsesGlobal GlobalRegistration"
+            })
+    void findsACallbackThroughALibrary(String beans) throws Exception {
+        assertThat(search(beans)).isEqualTo(Map.of("job", TokenUse.OWN));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CallsMailer Mailer",
+                "PassesBean Mailer",
+                "PassesRunnable Mailer",
+                "CallsSuppliedTask Tasks Mailer"
+            })
+    void findsANestedJob(String beans) throws Exception {
+        assertThat(search(beans)).isEqualTo(Map.of("job", TokenUse.BY_NESTED_JOB));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Renders FencedListener", "UsesEngine org.paper.Engine FencedTask", "UsesGlobal"})
+    void findsNoJobThatCannotReachTheToken(String beans) throws Exception {
+        assertThat(search(beans)).isEmpty();
+    }
+
+    /** A call graph loads every class that it reaches. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Renders", "UsesHelper", "CallsMailer Mailer"})
+    void buildsNoCallGraphOfALibraryThatLeadsToNoToken(String beans) throws Exception {
+        search(beans);
+
+        assertThat(List.of("org.paper.Layout", "org.paper.Fonts")).noneMatch(loader::hasLoaded);
+    }
+
+    /** Returns the jobs that are found in a context of these beans, by the name of their method. */
+    private Map<String, TokenUse> search(String beans) throws ClassNotFoundException {
+        List<Class<?>> types = new ArrayList<>();
+        for (String name : beans.split(" ", -1)) {
+            types.add(loader.loadClass(name.contains(".") ? name : "com.shop." + name));
+        }
+        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+            Leadership leadership = new Leadership(null);
+            context.setClassLoader(loader);
+            context.registerBean(Leadership.class, () -> leadership);
+            context.registerBean(LeaderOnlyAdvisor.class, () -> new LeaderOnlyAdvisor(() -> leadership));
+            types.forEach(context::register);
+            context.refresh();
+            Codecs codecs = new Codecs(new CborCommandCodec(new CborFormat()), List.of());
+            ContextObjects objects = new ContextObjects(context.getBeanFactory(), List.of(), true, codecs);
+            Map<String, TokenUse> found = new TreeMap<>();
+            JobsWithToken.find(context, types, objects, new ClassFiles())
+                    .forEach((job, use) -> found.put(job.method().getName(), use));
+            return found;
+        }
+    }
+
+    private static void addJar(Path work, List<String> classPath, String packageName, String imports, String source)
+            throws IOException {
+        Path directory = Files.createDirectory(work.resolve(packageName));
+        String classes = directory.resolve("classes").toString();
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "-cp", String.join(File.pathSeparator, classPath), "-d", classes));
+        for (String type : source.split("\n\n", -1)) {
+            String name =
+                    TYPE_NAME.matcher(type).results().findFirst().orElseThrow().group(1);
+            Path file = directory.resolve(name + ".java");
+            Files.writeString(file, "package " + packageName + ";" + imports + "public " + type);
+            arguments.add(file.toString());
+        }
+        Path jar = work.resolve(packageName + ".jar");
+        run("javac", arguments.toArray(String[]::new));
+        run("jar", "cf", jar.toString(), "-C", classes, ".");
+        classPath.add(jar.toString());
+        jars.add(jar.toUri().toURL());
+    }
+
+    private static void run(String tool, String... arguments) {
+        assertThat(ToolProvider.findFirst(tool).orElseThrow().run(System.out, System.err, arguments))
+                .as(tool)
+                .isZero();
+    }
+}
