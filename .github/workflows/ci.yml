@@ -100,7 +100,7 @@ jobs:
           cache: maven
       - run: >-
           ./mvnw -B -Pnewest-jackson -pl :raftify-compatibility -am package
-          -Dtest='io/raftify/replication/encoding/**/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
+          -Dtest='io/raftify/replication/encoding/**/*Tests,io/raftify/replication/hash/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
 
   platforms:
     # raftify is untested on these systems, so their result blocks nothing.

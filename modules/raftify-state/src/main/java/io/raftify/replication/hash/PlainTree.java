@@ -122,7 +122,7 @@ final class PlainTree {
                 : TreeHash.ofText(BigDecimal.valueOf(unscaled, (int) -exponent).toString());
     }
 
-    /** The parser's table of names can confuse those that have a zero byte. */
+    /** Any name but a plain one is left to the parser. */
     private long name(int length) {
         return length > limits.getMaxNameLength() || !isPlainAscii(length) ? giveUp() : ascii(length);
     }

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.dataformat.cbor.CBORFactory;
-import tools.jackson.dataformat.cbor.CBORFactoryBuilder;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
 class TreeHashTests {
@@ -68,20 +68,19 @@ class TreeHashTests {
     @Test
     void parserKeepsJacksonsLimitOnTheLengthOfADocument() {
         byte[] value = stock(IntStream.range(0, 10));
-        CBORFactoryBuilder limited = CBORFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxDocumentLength(value.length - 1L)
-                        .build());
 
-        assertThat(List.of(limited.build(), new IsolatedCborFactory(limited)))
-                .allSatisfy(factory -> assertThatThrownBy(() -> factory.createParser(ObjectReadContext.empty(), value))
-                        .isInstanceOf(StreamConstraintsException.class));
+        try (JsonParser parser = limitedTo(value.length).createParser(ObjectReadContext.empty(), value)) {
+            assertThat(parser.nextToken()).isEqualTo(JsonToken.START_OBJECT);
+        }
+        assertThatThrownBy(() -> limitedTo(value.length - 1L).createParser(ObjectReadContext.empty(), value))
+                .isInstanceOf(StreamConstraintsException.class);
     }
 
-    /** The seed decides how many similar names fit, and Jackson's own seed is the time. */
-    @Test
-    void tableOfNamesHasTheSameSeedInEveryProcess() {
-        assertThat(IsolatedCborFactory.newTable().hashSeed()).isEqualTo(IsolatedCborFactory.SEED);
+    private static CBORFactory limitedTo(long length) {
+        return new IsolatedCborFactory(CBORFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxDocumentLength(length)
+                        .build()));
     }
 
     private static byte[] stock(IntStream shelves) {

@@ -1,12 +1,9 @@
 package io.raftify.replication.encoding.format;
 
 import io.raftify.replication.hash.StoredDecimalParser;
+import io.raftify.replication.hash.Wtf8;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
@@ -215,24 +212,10 @@ final class AnyTextParser extends StoredDecimalParser {
     }
 
     private String decode(byte[] bytes, int start, int end) {
-        String usual = new String(bytes, start, end - start, StandardCharsets.UTF_8);
-        if (usual.indexOf('\uFFFD') < 0) {
-            return usual;
-        }
-        ByteBuffer in = ByteBuffer.wrap(bytes, start, end - start);
-        CharBuffer text = CharBuffer.allocate(end - start);
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-        while (decoder.decode(in, text, true).isError()) {
-            text.put(readSurrogate(in));
-        }
-        return text.flip().toString();
-    }
-
-    private char readSurrogate(ByteBuffer in) {
-        int three = in.remaining() < 3 ? 0 : ((in.get() & 0xff) << 16) | (in.getShort() & 0xffff);
-        if ((three & 0xffe0c0) != 0xeda080) {
+        String text = Wtf8.decode(bytes, start, end);
+        if (text == null) {
             throw _constructReadException("A text is not valid UTF-8");
         }
-        return (char) (0xd000 | ((three >> 2) & 0xfc0) | (three & 0x3f));
+        return text;
     }
 }
