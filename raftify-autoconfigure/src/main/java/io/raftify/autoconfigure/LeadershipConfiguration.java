@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import io.raftify.leadership.LeaderOnlyAdvisor;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.scan.LeaderOnlyCheck;
 import io.raftify.replication.support.RestoreRehearsal;
 import org.springframework.beans.factory.ObjectProvider;
@@ -18,8 +19,10 @@ import org.springframework.core.env.Environment;
 class LeadershipConfiguration {
 
     @Bean
-    Leadership raftLeadership(ObjectProvider<RaftNode> node) {
-        return new Leadership(node.getIfAvailable());
+    Leadership raftLeadership(ObjectProvider<RaftNode> node, ObjectProvider<ReplicationSettings> replication) {
+        RaftNode member = node.getIfAvailable();
+        ReplicationSettings settings = replication.getIfUnique();
+        return settings == null ? new Leadership(member) : new Leadership(member, settings.readTimeout());
     }
 
     @Bean
