@@ -134,6 +134,10 @@ final class Member implements RaftNode {
             return member == null ? null : member.tables().heapWarning();
         });
         warnings.add("listenerBlocked", listeners::warning);
+        notices.add("overloaded", () -> {
+            RunningMember member = runs.running();
+            return member == null ? null : member.overloadNotice();
+        });
     }
 
     @Override
@@ -511,6 +515,12 @@ final class Member implements RaftNode {
     @Override
     public void addTimingListener(TimingListener listener) {
         listeners.addTiming(listener);
+    }
+
+    @Override
+    public double applyUtilization() {
+        RunningMember member = runs.running();
+        return member == null ? 0 : member.applyUtilization();
     }
 
     @Override

@@ -22,6 +22,11 @@ public interface CallReferee {
         return null;
     }
 
+    /** The same object at every call. */
+    default Workload workload() {
+        return Workload.UNIFORM;
+    }
+
     /** The note for the next entry that this leader appends; empty for none. */
     default byte[] note() {
         return new byte[0];

@@ -445,6 +445,16 @@ public interface RaftNode extends AutoCloseable {
     /** Registers a listener for durations. The default implementation measures nothing. */
     default void addTimingListener(TimingListener listener) {}
 
+    /**
+     * The share of the last ten seconds in which this member has applied entries, from 0 to 1. Waits for queries and captures do not count.
+     * Callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default double applyUtilization() {
+        return 0;
+    }
+
     /** The proposals in flight on this member, including those that followers forwarded to it. Callable in every state. */
     default int pendingProposals() {
         return 0;

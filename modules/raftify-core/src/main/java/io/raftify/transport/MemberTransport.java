@@ -69,6 +69,11 @@ public interface MemberTransport extends AutoCloseable {
     /** Whether a checked stream to the peer is open. If there is none, one is being opened in the background. */
     boolean connected(String peer);
 
+    /** Whether what waits to be sent to the peer has reached half of its bound. Calls that can wait should leave the rest to others. Does not block. */
+    default boolean isBackedUp(String peer) {
+        return false;
+    }
+
     /**
      * Connects to the peer without the usual pause between attempts.
      *
@@ -147,6 +152,11 @@ public interface MemberTransport extends AutoCloseable {
 
         /** The call was received, but there is no answer; the caller gets {@link CallFailure.Kind#REFUSED}. */
         void refuse(String reason);
+
+        /** How long the caller still waited when it sent the call; null if it has not said. */
+        default @Nullable Duration timeout() {
+            return null;
+        }
     }
 
     /** See {@link #connection}. */

@@ -226,6 +226,11 @@ public final class FaultyTransport implements MemberTransport {
     }
 
     @Override
+    public boolean isBackedUp(String peer) {
+        return real.isBackedUp(peer);
+    }
+
+    @Override
     public boolean connected(String peer) {
         return real.connected(peer);
     }
@@ -404,6 +409,11 @@ public final class FaultyTransport implements MemberTransport {
             this.wire = wire;
             this.generation = wire.generation;
             this.real = real;
+        }
+
+        @Override
+        public @Nullable Duration timeout() {
+            return real.timeout();
         }
 
         @Override

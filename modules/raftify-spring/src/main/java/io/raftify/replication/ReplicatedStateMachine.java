@@ -16,8 +16,10 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
+import io.raftify.node.Workload;
 import io.raftify.replication.admission.RejectedEntryCheck;
 import io.raftify.replication.apply.AppliedContext;
+import io.raftify.replication.apply.BeanWorkload;
 import io.raftify.replication.apply.CommandApplication;
 import io.raftify.replication.apply.CommandEffects;
 import io.raftify.replication.apply.CommandReader;
@@ -106,7 +108,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final CommandWatch watch;
     private final HeldEvents events;
     private final Deployments deployments;
-    private final EntryWriter withoutDeployment = new EntryWriter();
+    private final EntryWriter withoutDeployment;
+    private final Workload workload;
     private final Supplier<QueryCaller> queries;
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
@@ -151,6 +154,8 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.clearCaches = parts.caches::clear;
         this.application = parts.commandApplication(this::formatLevel, this::isEntryOfPreview5);
         this.digests = new StateDigests(applicationState);
+        this.workload = new BeanWorkload(parts.catalog, parts.tasks, () -> gate.waitedNanos() + digests.captureNanos());
+        this.withoutDeployment = new EntryWriter(workload);
         this.checkpoints = new Checkpoints(digests, divergence, ReplicatedStateMachine::hash);
         this.origin = new StateOrigin(checkpoints, deployments);
         this.image = new StateImage(applicationState, List.of(appliedCommands, origin));
@@ -578,6 +583,11 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
             synchronized (ReplicatedStateMachine.this) {
                 return guarded.capture(origin.lastCommand(), confirmed, uncompared());
             }
+        }
+
+        @Override
+        public Workload workload() {
+            return workload;
         }
 
         @Override

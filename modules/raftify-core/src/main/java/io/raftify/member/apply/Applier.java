@@ -55,6 +55,7 @@ public final class Applier {
     private final MemberTables tables;
     private final SnapshotSchedule schedule;
     private final TimingListener timing;
+    private final ApplyWork work = new ApplyWork();
     private final AtomicLong snapshotFailures = new AtomicLong();
 
     /** The last entry that was more than a note of the referee. */
@@ -135,6 +136,10 @@ public final class Applier {
         return referee;
     }
 
+    public ApplyWork work() {
+        return work;
+    }
+
     public Checkpoints checkpoints() {
         return checkpoints;
     }
@@ -197,7 +202,9 @@ public final class Applier {
         } catch (RuntimeException failure) {
             throw failure instanceof Replica.MemberFailedException ? failure : failed(failure);
         } finally {
+            long start = System.nanoTime();
             outcomes.deliver();
+            work.delivered(System.nanoTime() - start);
         }
     }
 
@@ -440,6 +447,7 @@ public final class Applier {
             throw new Replica.MemberFailedException(reason);
         }
         long start = System.nanoTime();
+        long waitedBefore = referee.workload().waitedNanos();
         int size = entry.remaining();
         applied.giving(index);
         tables.applying(index);
@@ -467,9 +475,15 @@ public final class Applier {
                     cannotApply);
             throw new Replica.MemberFailedException(reason);
         }
+        long elapsed = System.nanoTime() - start;
+        work.applied(
+                state.lastEntry(),
+                state.ranCommand(),
+                elapsed,
+                referee.workload().waitedNanos() - waitedBefore);
         if (!state.wasOnlyNote()) {
             changed(index);
-            timing.timed(TimingListener.Step.APPLY, System.nanoTime() - start);
+            timing.timed(TimingListener.Step.APPLY, elapsed);
         }
         schedule.applied(index, size);
         return outcome;

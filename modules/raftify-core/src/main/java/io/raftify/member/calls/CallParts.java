@@ -28,6 +28,7 @@ public record CallParts(
         Proposals proposals,
         Intake intake,
         ProposalQueue queue,
+        Refusals refusals,
         Demand readDemand) {
 
     public static CallParts create(
@@ -40,15 +41,39 @@ public record CallParts(
         Reads reads = new Reads(context, consensus, apply, asking, lostMajority, pending);
         FormatUpgrade format =
                 new FormatUpgrade(self, formatLimit, apply.applier().state(), peers);
-        ProposalQueue queue = new ProposalQueue(new LogAdmission(self, consensus, apply, peers.time(), format));
+        Refusals refusals = new Refusals();
+        ProposalQueue queue = new ProposalQueue(
+                new LogAdmission(self, consensus, apply, peers.time(), format),
+                apply.applier().referee().workload(),
+                pending,
+                refusals,
+                System::nanoTime);
+        apply.applier().work().reportTo(queue);
         Intake own = new Intake(queue, consensus);
         Calls commands = new Calls(
-                context, apply.applier()::seenIndex, peers.time()::proposalMillis, own, lostMajority, pending);
+                context,
+                apply.applier()::seenIndex,
+                peers.time()::proposalMillis,
+                own,
+                lostMajority,
+                pending,
+                refusals);
         ElectionProbe election =
                 new ElectionProbe(peers.watch(), context.settings().electionTimeout());
         Proposals proposals = new Proposals(commands, reads.rounds(), election, consensus, asking, pending);
         return new CallParts(
-                asking, timer, lostMajority, pending, reads, format, commands, proposals, own, queue, new Demand());
+                asking,
+                timer,
+                lostMajority,
+                pending,
+                reads,
+                format,
+                commands,
+                proposals,
+                own,
+                queue,
+                refusals,
+                new Demand());
     }
 
     /** See {@link FormatUpgrade#upgrade}. */

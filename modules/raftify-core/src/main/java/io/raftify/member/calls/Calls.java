@@ -35,9 +35,11 @@ import io.raftify.transport.MemberTransport;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -53,6 +55,9 @@ public final class Calls {
     private static final long SHORTEST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 100;
 
+    /** A command loses its position when a connected transport has failed it more often than this. */
+    private static final int FAILURES_IN_ORDER = 2;
+
     /** What an entry has beside the command, at most. */
     static final int ENTRY_OVERHEAD = 512;
 
@@ -60,11 +65,17 @@ public final class Calls {
 
     private static final Duration PATIENCE_WITH_NOTES = Duration.ofSeconds(2);
 
+    /** For a peer's call that names no timeout. */
+    private static final Duration UNLIMITED = Duration.ofDays(365);
+
+    private static final String CROWDED =
+            "it has waited behind too many open commands of this member. Retry later, or reduce the load";
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Puts an entry into the log here, and tells what became of it. */
     interface Leader {
-        void take(ProposedEntry entry, Consumer<Outcome> ended);
+        void take(Attempt attempt, Consumer<Outcome> ended);
     }
 
     private final String self;
@@ -77,6 +88,8 @@ public final class Calls {
     private final MemberTransport transport;
     private final LostMajority lostMajority;
     private final Pending pending;
+    private final Refusals refusals;
+    private final Outbox outbox;
     private final PendingGate ordinaryGate;
     private final PendingGate priorityGate = new PendingGate(Priority.MAX_PENDING, Priority.MAX_PENDING_BYTES);
     private volatile CallerSession session;
@@ -92,7 +105,8 @@ public final class Calls {
             LongSupplier time,
             Leader own,
             LostMajority lostMajority,
-            Pending pending) {
+            Pending pending,
+            Refusals refusals) {
         RaftNodeSettings settings = context.settings();
         this.self = settings.nodeId();
         this.maxSize = settings.maxProposalSize();
@@ -104,8 +118,14 @@ public final class Calls {
         this.transport = context.transport();
         this.lostMajority = lostMajority;
         this.pending = pending;
+        this.refusals = refusals;
+        this.outbox = new Outbox(self, this::leaderForCalls, transport::isBackedUp);
         this.ordinaryGate = new PendingGate(settings.maxPendingProposals(), settings.maxPendingBytes());
         this.session = newSession();
+    }
+
+    private @Nullable String leaderForCalls() {
+        return failStop.refusal() == null ? leaderKnown.get() : null;
     }
 
     public int inFlight() {
@@ -224,13 +244,21 @@ public final class Calls {
             return CompletableFuture.failedFuture(call.refused(refusal, NodeStoppedException::new));
         }
         PendingGate gate = gate(call.priority);
-        if (!gate.enter(call.size)) {
+        if (!call.place.take()) {
+            refusals.add(System.nanoTime());
             call.neverBegun();
             return CompletableFuture.failedFuture(
                     call.refused("too many proposals are in flight on this member: " + gate, OverloadedException::new));
         }
+        // The caller's own thread gives it its position. If the clock did that, the caller's next command could come
+        // first.
+        Outbox.Slot slot = call.isOrdinary() ? call.newSlot() : null;
         pending.add(call);
-        call.sendIfDue();
+        if (slot != null) {
+            outbox.add(slot);
+        } else {
+            call.sendIfDue();
+        }
         return call;
     }
 
@@ -238,20 +266,37 @@ public final class Calls {
     public void receive(ByteString entry, MemberTransport.Responder responder) {
         int size = entry.size();
         PendingGate gate = gate(Priority.isMarked(entry));
+        Place place = new Place(gate, size);
         String refusal = failStop.refusal();
         if (refusal != null) {
             responder.answer(Outcome.of(Outcome.Kind.NOT_TAKEN, refusal).toBytes());
         } else if (size > maxSize + ENTRY_OVERHEAD) {
             String reason = "the command has " + size + " bytes, but at most " + maxSize + " are allowed";
             responder.answer(Outcome.of(Outcome.Kind.TOO_LARGE, reason).toBytes());
-        } else if (!gate.enter(size)) {
+        } else if (!place.take()) {
+            refusals.add(System.nanoTime());
             String reason = "too many proposals are in flight on the leader: " + gate;
             responder.answer(Outcome.of(Outcome.Kind.OVERLOADED, reason).toBytes());
         } else {
-            own.take(ProposedEntry.parse(entry.toByteArray()), outcome -> {
-                gate.leave(size);
+            Duration timeout = Objects.requireNonNullElse(responder.timeout(), UNLIMITED);
+            ProposedEntry proposed = ProposedEntry.parse(entry.toByteArray());
+            takeFromPeer(new Attempt(proposed, System.nanoTime() + timeout.toNanos(), place), responder);
+        }
+    }
+
+    private void takeFromPeer(Attempt attempt, MemberTransport.Responder responder) {
+        if (attempt.entry().hasPriority()) {
+            own.take(attempt, outcome -> {
+                attempt.place().release();
                 responder.answer(outcome.toBytes());
             });
+            return;
+        }
+        try {
+            own.take(attempt, outcome -> responder.answer(outcome.toBytes()));
+        } finally {
+            // The queue shares the place for as long as this leader has the entry.
+            attempt.place().release();
         }
     }
 
@@ -285,10 +330,13 @@ public final class Calls {
     final class Call extends CompletableFuture<byte[]> implements Pending.Waiter {
 
         private final Entry.Builder entry;
-        private final int size;
+        private final Place place;
         private final boolean priority;
         private final long begun = System.nanoTime();
         private final long deadline;
+
+        /** The position of an ordinary command in the outbox. Null for other entries, and during the pause after a refusal. */
+        private volatile Outbox.@Nullable Slot slot;
 
         /** As everything that follows, guarded by this. */
         private CallerSession session;
@@ -306,6 +354,7 @@ public final class Calls {
         private boolean maybeInLog;
 
         private int attempts;
+        private int transportFailures;
         private long notBefore = System.nanoTime();
 
         /** The member to which {@link #notBefore} applies; a new leader gets the entry without a pause. */
@@ -317,7 +366,7 @@ public final class Calls {
         Call(Entry.Builder entry, int size, boolean priority, Duration timeout) {
             this.priority = priority;
             this.entry = entry;
-            this.size = size;
+            this.place = new Place(gate(priority), size);
             this.deadline = begun + timeout.toNanos();
             this.session = session();
             CallerSession.Begun begun = session.begin();
@@ -328,7 +377,7 @@ public final class Calls {
         /** Asks what became of another call, in whose place it speaks: that one may well be in the log. */
         Call(CommandId asked, Duration timeout) {
             this.entry = Entry.newBuilder();
-            this.size = 0;
+            this.place = new Place(ordinaryGate, 0);
             this.priority = false;
             this.deadline = begun + timeout.toNanos();
             this.session = new CallerSession(asked.session());
@@ -350,10 +399,20 @@ public final class Calls {
             return new ProposedEntry(priority ? Priority.mark(named) : named.toByteArray(), named);
         }
 
-        /** Sends it to the leader, unless that one has it, or has just refused it. */
+        private synchronized boolean isOrdinary() {
+            return !priority && entry.hasCommand();
+        }
+
+        private synchronized Outbox.Slot newSlot() {
+            Outbox.Slot created = new Outbox.Slot(proposed.bytes().length, this::send);
+            slot = created;
+            return created;
+        }
+
+        /** Sends it to the leader, unless that one has it, or has just refused it. An ordinary command goes to the end of the outbox. */
         private void sendIfDue() {
             String leader = leaderKnown.get();
-            ProposedEntry sending;
+            Outbox.Slot last = null;
             synchronized (this) {
                 if (leader == null) {
                     lastReason = "no leader is known";
@@ -363,24 +422,60 @@ public final class Calls {
                     notBefore = begun;
                 }
                 // Also while a former leader has it: that one may be cut off, and its answer never come.
-                if (over || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
+                if (over || slot != null || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
                     return;
                 }
-                sentTo = leader;
-                unanswered++;
-                attempts++;
-                sending = proposed;
+                if (isOrdinary()) {
+                    last = newSlot();
+                } else {
+                    sentTo = leader;
+                }
             }
+            if (last != null) {
+                outbox.add(last);
+            } else {
+                send(leader, () -> {});
+            }
+        }
+
+        /** See {@link Outbox.Sender}. */
+        private void send(String leader, Runnable done) {
+            if (OverloadRule.isAlmostOver(begun, deadline, System.nanoTime()) && hasWaitedForRoom()) {
+                abandon("its time is almost over");
+            }
+            ProposedEntry sending = beginAttempt(leader);
+            if (sending == null) {
+                done.run();
+                return;
+            }
+            BiConsumer<Outcome, @Nullable CallFailure> ended = (outcome, failure) -> {
+                try {
+                    answered(leader, outcome, failure);
+                } finally {
+                    done.run();
+                }
+            };
             if (leader.equals(self)) {
-                own.take(sending, outcome -> answered(leader, outcome));
+                own.take(new Attempt(sending, deadline, place), outcome -> ended.accept(outcome, null));
             } else {
                 transport.call(
                         leader,
                         MemberCall.PROPOSE,
                         UnsafeByteOperations.unsafeWrap(sending.bytes()),
                         Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())),
-                        (answer, failure) -> answered(leader, read(leader, answer, failure)));
+                        (answer, failure) -> ended.accept(read(leader, answer, failure), failure));
             }
+        }
+
+        /** Returns null if the call has ended. */
+        private synchronized @Nullable ProposedEntry beginAttempt(String leader) {
+            if (over) {
+                return null;
+            }
+            sentTo = leader;
+            unanswered++;
+            attempts++;
+            return proposed;
         }
 
         /** Its name was given to it, and goes to nobody. */
@@ -388,9 +483,11 @@ public final class Calls {
             session.answered(id);
         }
 
-        private void answered(String by, Outcome outcome) {
+        private void answered(String by, Outcome outcome, @Nullable CallFailure failure) {
             synchronized (this) {
                 unanswered--;
+                // The deadline can end the call before this answer does.
+                maybeInLog |= outcome.kind() == Outcome.Kind.RESULT || outcome.kind() == Outcome.Kind.NOT_KEPT;
                 if (over) {
                     // A call with priority can end at its commit. The next ones must not be rejected unnoticed as well.
                     if (priority && outcome.kind() == Outcome.Kind.FORGOTTEN) {
@@ -426,13 +523,30 @@ public final class Calls {
                 case SESSION_EXPIRED -> fail(new ExpiredCallException("Not applied now: " + RetryWindow.EXPIRED + "."));
                 case KEY_EXPIRED -> refusedByLeader(by, reason, ExpiredCallException::new);
                 case FORGOTTEN -> forgotten(by);
-                case UNKNOWN, NOT_TAKEN -> tryAgain(by, reason);
+                case UNKNOWN, NOT_TAKEN -> notDecided(by, outcome, failure);
                 case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);
                 case DISK_FULL -> refusedByLeader(by, reason, DiskFullException::new);
                 case UNSUPPORTED -> refusedByLeader(by, reason, Calls::unsupported);
                 case UNSUPPORTED_FOR_NOW -> awaitSwitch(by, reason);
                 case TOO_LARGE -> refusedByLeader(by, reason, ProposalTooLargeException::new);
             }
+        }
+
+        /** A connected transport can keep failing one command, such as one that is too large for a frame. That must not slow the others. */
+        private void notDecided(String leader, Outcome outcome, @Nullable CallFailure failure) {
+            if (failure == null) {
+                tryAgainInOrder(leader, outcome.reason(), outcome.kind() == Outcome.Kind.NOT_TAKEN);
+            } else if (!transport.connected(leader)) {
+                tryAgainInOrder(leader, outcome.reason(), true);
+            } else if (countTransportFailure() <= FAILURES_IN_ORDER) {
+                tryAgainInOrder(leader, outcome.reason(), false);
+            } else {
+                tryAgain(leader, outcome.reason());
+            }
+        }
+
+        private synchronized int countTransportFailure() {
+            return ++transportFailures;
         }
 
         /** Gives up at half the timeout: at the deadline, an attempt in flight would leave the outcome unknown. */
@@ -478,8 +592,34 @@ public final class Calls {
             fail(unknown("It may have been applied before; outcomes as old as that are not kept."));
         }
 
-        /** Until here the leader that answered counts as having the entry, so that the clock does not send it again meanwhile. */
+        private synchronized void tryAgainInOrder(String leader, String reason, boolean leaderPauses) {
+            pause(leader, reason);
+            Outbox.Slot position = slot;
+            if (position != null) {
+                outbox.sendAgain(position, leader, reason, notBefore, leaderPauses);
+            }
+        }
+
+        /** It loses its position, because the leader may take the commands behind it. */
         private synchronized void tryAgain(String leader, String reason) {
+            // A former leader's answer does not concern the attempt at its successor.
+            Outbox.Slot position = slot;
+            if (position != null && outbox.isWith(position, leader)) {
+                leaveOutbox();
+            }
+            pause(leader, reason);
+        }
+
+        private synchronized void leaveOutbox() {
+            Outbox.Slot position = slot;
+            if (position != null) {
+                outbox.remove(position);
+                slot = null;
+            }
+        }
+
+        /** Until here the leader that answered counts as having the entry, so that the clock does not send it again meanwhile. */
+        private synchronized void pause(String leader, String reason) {
             if (leader.equals(sentTo)) {
                 sentTo = null;
             }
@@ -495,7 +635,7 @@ public final class Calls {
         @Override
         public void look(long now) {
             if (now - deadline >= 0) {
-                end("its deadline passed; " + lastReason(), NoLeaderException::new);
+                abandon("its deadline passed");
                 return;
             }
             String alone = lostMajority.refusal(begun, now);
@@ -503,7 +643,9 @@ public final class Calls {
                 return;
             }
             String refusal = failStop.refusal();
-            if (refusal == null) {
+            if (refusal == null && slot != null) {
+                outbox.look(now);
+            } else if (refusal == null) {
                 sendIfDue();
             } else if (!isWithLeader()) {
                 stopped(refusal);
@@ -528,7 +670,12 @@ public final class Calls {
 
         /** Ends the call as its deadline would. */
         void abandon(String why) {
-            end(why + "; " + lastReason(), NoLeaderException::new);
+            if (!isWithLeader() && hasWaitedForRoom()) {
+                refusals.add(System.nanoTime());
+                end(why + "; " + CROWDED, OverloadedException::new);
+            } else {
+                end(why + "; " + lastReason(), NoLeaderException::new);
+            }
         }
 
         /** Ends the call without a result if the committed entry is its own, to which the leader may have appended fields. */
@@ -546,7 +693,15 @@ public final class Calls {
         }
 
         private synchronized String lastReason() {
-            return sentTo != null ? sentTo + " has not answered yet" : lastReason;
+            if (sentTo != null) {
+                return sentTo + " has not answered yet";
+            }
+            return slot != null ? outbox.lastReason() : lastReason;
+        }
+
+        private boolean hasWaitedForRoom() {
+            Outbox.Slot position = slot;
+            return position != null && outbox.hasWaitedForRoom(position);
         }
 
         /** What the caller is told if nothing more is done: that it was not applied, if that is certain. */
@@ -601,7 +756,8 @@ public final class Calls {
                 }
             }
             pending.remove(this);
-            gate(priority).leave(size);
+            leaveOutbox();
+            place.release();
             return true;
         }
     }

@@ -34,7 +34,8 @@ public final class Intake implements Calls.Leader {
     }
 
     @Override
-    public void take(ProposedEntry entry, Consumer<Outcome> ended) {
+    public void take(Attempt attempt, Consumer<Outcome> ended) {
+        ProposedEntry entry = attempt.entry();
         long term = consensus.storedTerm();
         // An entry with priority passes the others, so its result does not show that they move.
         boolean counted = !entry.hasPriority();
@@ -48,7 +49,7 @@ public final class Intake implements Calls.Leader {
         if (counted) {
             demand.begin();
         }
-        next.take(entry, outcome -> {
+        next.take(attempt, outcome -> {
             if (counted) {
                 count(outcome);
             } else if (outcome.kind() == Outcome.Kind.NOT_TAKEN) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decides on the leader whether an entry may enter the log, and stamps it with the time and format level. */
-final class LogAdmission implements Calls.Leader {
+final class LogAdmission implements ProposalQueue.Log {
 
     private final String self;
     private final Parking parking;
@@ -52,6 +52,22 @@ final class LogAdmission implements Calls.Leader {
         this.consensus = consensus;
         this.time = time;
         this.format = format;
+    }
+
+    @Override
+    public long ledTerm() {
+        Role role = consensus.role();
+        return role == Role.LEADER || role == Role.TRANSFERRING ? consensus.storedTerm() : 0;
+    }
+
+    @Override
+    public long lastIndex() {
+        return consensus.peek().lastIndex();
+    }
+
+    @Override
+    public long commitIndex() {
+        return consensus.latestCommitIndex();
     }
 
     /** Puts an entry into the log, if this member leads and could answer its caller. */

@@ -45,6 +45,8 @@ public final class ExactlyOnce {
     private StateTables tables = StateTables.inMemory();
     private int reportedLevel;
     private boolean onlyNote;
+    private Entry lastEntry = Entry.getDefaultInstance();
+    private boolean ranCommand;
 
     public ExactlyOnce(StateMachine stateMachine) {
         this.stateMachine = stateMachine;
@@ -82,6 +84,16 @@ public final class ExactlyOnce {
         return onlyNote;
     }
 
+    /** The last applied entry. */
+    public Entry lastEntry() {
+        return lastEntry;
+    }
+
+    /** Whether the state machine has run the command of the last applied entry. It does not run a repeated one. */
+    public boolean ranCommand() {
+        return ranCommand;
+    }
+
     public StateMachine stateMachine() {
         return stateMachine;
     }
@@ -93,6 +105,8 @@ public final class ExactlyOnce {
      */
     public Outcome apply(long index, long term, ByteBuffer bytes) {
         Entry entry = parse(index, bytes);
+        lastEntry = entry;
+        ranCommand = false;
         onlyNote =
                 entry.getPriority() && !entry.hasCommand() && !entry.getNote().isEmpty();
         Referee.of(stateMachine).applying(logged(entry, index, term));
@@ -225,6 +239,7 @@ public final class ExactlyOnce {
             reportedLevel = format.current();
             stateMachine.useFormatLevel(reportedLevel);
         }
+        ranCommand = true;
         return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
     }
 

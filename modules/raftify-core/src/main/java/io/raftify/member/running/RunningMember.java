@@ -247,6 +247,7 @@ public final class RunningMember implements Replica, PeerRules {
         peers.time().update();
         peers.watch().ask(everySecond);
         if (everySecond) {
+            applier.work().takeReading(System.nanoTime());
             peers.identity().look(settings.join());
             peers.clockWarnings().check();
             keys.check();
@@ -376,6 +377,14 @@ public final class RunningMember implements Replica, PeerRules {
         warnings.compute("reserveOpen", (name, none) -> apply.room().reserve().warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
+    }
+
+    public @Nullable String overloadNotice() {
+        return calls.refusals().notice(System.nanoTime());
+    }
+
+    public double applyUtilization() {
+        return applier.work().utilization();
     }
 
     public Map<String, String> stalledMembers() {

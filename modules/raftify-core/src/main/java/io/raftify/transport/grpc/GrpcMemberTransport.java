@@ -151,6 +151,12 @@ public final class GrpcMemberTransport implements MemberTransport {
     }
 
     @Override
+    public boolean isBackedUp(String peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.isBackedUp();
+    }
+
+    @Override
     public boolean connected(String peer) {
         PeerLink link = links.get(peer);
         return link != null && link.connection().connected();

@@ -13,6 +13,7 @@ import io.raftify.transport.grpc.wire.Call;
 import io.raftify.transport.grpc.wire.Frame;
 import io.raftify.transport.grpc.wire.Hello;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -338,6 +339,7 @@ final class InboundStream extends ServerCall.Listener<Frame> {
 
         private final long id;
         private final int cost;
+        private final long timeoutNanos;
         private final long givenUpAt;
         private final AtomicBoolean answered = new AtomicBoolean();
 
@@ -345,7 +347,13 @@ final class InboundStream extends ServerCall.Listener<Frame> {
             this.id = call.getId();
             this.cost = TransportLimits.costOf(call.getPayload().size());
             long named = Integer.toUnsignedLong(call.getTimeoutMillis()) * 1_000_000;
+            this.timeoutNanos = named;
             this.givenUpAt = System.nanoTime() + (named == 0 ? LONGEST_NANOS : Math.min(named, LONGEST_NANOS));
+        }
+
+        @Override
+        public @Nullable Duration timeout() {
+            return timeoutNanos == 0 ? null : Duration.ofNanos(timeoutNanos);
         }
 
         @Override

@@ -102,6 +102,10 @@ final class PeerLink {
         TransportThreads.run(loop, () -> send(call));
     }
 
+    boolean isBackedUp() {
+        return waitingBytes.get() >= member.limits().maxWaitingBytes() / 2;
+    }
+
     /** On a thread that is not the caller's. */
     private void fail(OutgoingCall call, String why) {
         TransportThreads.run(loop, () -> call.failed(CallFailure.Kind.NOT_SENT, why));

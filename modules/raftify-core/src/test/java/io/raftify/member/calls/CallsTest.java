@@ -47,6 +47,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,9 +107,10 @@ class CallsTest {
                         clock),
                 () -> 7,
                 System::currentTimeMillis,
-                (entry, ended) -> ended.accept(Outcome.result(entry.bytes())),
+                (attempt, ended) -> ended.accept(Outcome.result(attempt.entry().bytes())),
                 lostMajority,
-                pending);
+                pending,
+                new Refusals());
     }
 
     @BeforeEach
@@ -563,6 +565,121 @@ class CallsTest {
                                 .isInstanceOfAny(OutcomeUnknownException.class, ProposalRejectedException.class);
                     }
                 });
+    }
+
+    /** The other thread ends the call at the first moment at which it has no open attempt. */
+    @Test
+    void resultThatRacesWithTheEndOfItsCallIsNeverReportedAsNotApplied() throws Exception {
+        AtomicReference<Pending.@Nullable Waiter> looked = new AtomicReference<>();
+        Thread looking = new Thread(() -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                Pending.Waiter call = looked.get();
+                if (call != null) {
+                    call.look(System.nanoTime());
+                }
+            }
+        });
+        looking.start();
+        try {
+            for (int i = 0; i < TestRounds.of(2_000, 20_000); i++) {
+                lostMajority.look(true);
+                CompletableFuture<byte[]> call = propose(LONG);
+                Sent entry = next();
+                lostMajority.look(false);
+                looked.set((Pending.Waiter) call);
+
+                entry.answer(done());
+
+                assertDone(call);
+            }
+        } finally {
+            looking.interrupt();
+            looking.join();
+        }
+    }
+
+    @Test
+    void newLeaderGetsTheCallsInOrderAndBeforeNewOnes() throws Exception {
+        List<Sent> toFormer = proposeAndTake(50);
+        leader.set(null);
+        toFormer.subList(20, 50).forEach(call -> call.answer(Outcome.of(Kind.NOT_TAKEN)));
+
+        leader.set("n3");
+        propose(LONG);
+
+        for (long sequence = 1; sequence <= 51; sequence++) {
+            Sent again = next();
+            assertThat(again.to).isEqualTo("n3");
+            assertThat(again.entry.getSequence()).isEqualTo(sequence);
+            again.answer(done());
+        }
+    }
+
+    @Test
+    void callThatAlwaysFailsDoesNotStopLaterOnes() throws Exception {
+        List<Consumer<Sent>> failures = List.of(
+                call -> call.answer(Outcome.of(Kind.UNSUPPORTED_FOR_NOW)),
+                call -> call.fail(CallFailure.Kind.NOT_SENT),
+                call -> call.fail(CallFailure.Kind.REFUSED));
+        for (Consumer<Sent> failure : failures) {
+            CompletableFuture<byte[]> failing = propose(LONG);
+            Sent first = next();
+            failure.accept(first);
+
+            CompletableFuture<byte[]> later = propose(LONG);
+            Sent call = next();
+            while (call.id().equals(first.id())) {
+                failure.accept(call);
+                call = next();
+            }
+            call.answer(done());
+
+            assertDone(later);
+            next().answer(done());
+            assertDone(failing);
+        }
+    }
+
+    @Test
+    void onlyOrdinaryCommandsWaitForRoomInTheStream() throws Exception {
+        List<Sent> open = proposeAndTake(Outbox.MAX_OPEN_CALLS);
+        CompletableFuture<byte[]> impatient = propose(Duration.ofMillis(100));
+        CompletableFuture<byte[]> patient = propose(LONG);
+
+        calls.propose(new byte[1], null, false, true, LONG);
+        assertThat(next().entry.getPriority()).isTrue();
+        calls.appendEmpty();
+        assertThat(next().entry.hasCommand()).isFalse();
+        assertThatThrownBy(impatient::join).cause().isInstanceOf(OverloadedException.class);
+        assertThat(sent).isEmpty();
+
+        open.get(0).answer(done());
+        next().answer(done());
+        assertDone(patient);
+    }
+
+    @Test
+    void commandThatWaitsForRoomIsUnknownAfterAnEarlierAttempt() throws Exception {
+        CompletableFuture<byte[]> call = propose(LONG);
+        next().fail(CallFailure.Kind.UNKNOWN);
+        Sent second = next();
+        proposeAndTake(Outbox.MAX_OPEN_CALLS - 1);
+        propose(LONG);
+
+        second.answer(Outcome.of(Kind.OVERLOADED));
+        assertThat(next().id()).as("the next command has taken its room").isNotEqualTo(second.id());
+        ((Pending.Waiter) call).look(System.nanoTime() + LONG.toNanos());
+
+        assertThatThrownBy(call::join).cause().isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    private List<Sent> proposeAndTake(int count) throws InterruptedException {
+        List<Sent> taken = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            propose(LONG);
+            taken.add(next());
+        }
+        return taken;
     }
 
     /** Answers what there is an answer for; the rest is up to the test. */

@@ -45,7 +45,7 @@ class IntakeTests {
     }
 
     private void take(byte[] entry) {
-        intake.take(ProposedEntry.parse(entry), outcome -> outcomes.add(outcome.kind()));
+        intake.take(SimulatedLeader.attempt(entry, 0), outcome -> outcomes.add(outcome.kind()));
     }
 
     private void applyNext() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.member.consensus.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ class ProposalQueueTest {
 
     private final List<Consumer<Outcome>> inLog = new ArrayList<>();
     private final List<Outcome> answers = new ArrayList<>();
-    private final ProposalQueue queue = new ProposalQueue((entry, ended) -> inLog.add(ended));
+    private final ProposalQueue queue = queueBefore((entry, ended) -> inLog.add(ended));
 
     @Test
     void an_entry_is_passed_on_at_once_unless_more_are_under_way_than_wait() {
@@ -44,14 +45,14 @@ class ProposalQueueTest {
     /** A member that does not lead refuses within the call, and callers may try again within that. */
     @Test
     void any_number_is_refused_at_once_within_one_another() {
-        ProposalQueue refusing = new ProposalQueue((entry, ended) -> ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN)));
+        ProposalQueue refusing = queueBefore((entry, ended) -> ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN)));
 
-        refusing.take(ProposedEntry.parse(new byte[0]), new Consumer<>() {
+        refusing.take(SimulatedLeader.attempt(new byte[0], 0), new Consumer<>() {
             @Override
             public void accept(Outcome outcome) {
                 answers.add(outcome);
                 if (answers.size() < 100_000) {
-                    refusing.take(ProposedEntry.parse(new byte[0]), this);
+                    refusing.take(SimulatedLeader.attempt(new byte[0], 0), this);
                 }
             }
         });
@@ -59,9 +60,18 @@ class ProposalQueueTest {
         assertThat(answers).hasSize(100_000);
     }
 
+    private static ProposalQueue queueBefore(BiConsumer<ProposedEntry, Consumer<Outcome>> log) {
+        return new SimulatedLeader() {
+            @Override
+            public void take(ProposedEntry entry, Consumer<Outcome> ended) {
+                log.accept(entry, ended);
+            }
+        }.queue;
+    }
+
     private void propose(int count) {
         for (int i = 0; i < count; i++) {
-            queue.take(ProposedEntry.parse(new byte[0]), answers::add);
+            queue.take(SimulatedLeader.attempt(new byte[0], 0), answers::add);
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Referee;
+import io.raftify.node.Workload;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
@@ -498,6 +499,11 @@ public final class Deployment implements Referee, AutoCloseable {
         } catch (InvalidProtocolBufferException unreadable) {
             return null;
         }
+    }
+
+    @Override
+    public Workload workload() {
+        return state.workload();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.node.Referee;
+import io.raftify.node.Workload;
 import io.raftify.replication.wire.LeaderNote;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,7 +14,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class EntryWriter implements Referee {
 
+    private final Workload workload;
     private boolean preview5;
+
+    public EntryWriter(Workload workload) {
+        this.workload = workload;
+    }
 
     /** Whether the leader ran preview 5, or had a follower that did. An entry without a note does not show its release. */
     static boolean isPreview5(LeaderNote note) {
@@ -23,6 +29,11 @@ public final class EntryWriter implements Referee {
     /** Whether the current entry is applied as preview 5 applies it. */
     public boolean isPreview5() {
         return preview5;
+    }
+
+    @Override
+    public Workload workload() {
+        return workload;
     }
 
     @Override

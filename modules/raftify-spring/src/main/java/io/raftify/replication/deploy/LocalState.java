@@ -1,6 +1,7 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.node.StallReferee.BlockingQuery;
+import io.raftify.node.Workload;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.FieldPart;
@@ -32,6 +33,8 @@ public interface LocalState {
     Supplier<List<FieldPart>> capture(boolean confirmed);
 
     ExposureLimit exposureLimit();
+
+    Workload workload();
 
     /** See {@link io.raftify.node.StallReferee#blockingQuery}. */
     @Nullable BlockingQuery blockingQuery();

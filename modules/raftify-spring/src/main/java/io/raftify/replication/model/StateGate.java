@@ -8,6 +8,7 @@ import io.raftify.replication.stored.StateAccess;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ public final class StateGate implements StateAccess {
     private final BlockingQueries blockingQueries = new BlockingQueries();
     private final LongSupplier clock;
     private final CommandTurn turn;
+    private final AtomicLong waitedNanos = new AtomicLong();
 
     public StateGate() {
         this(System::nanoTime);
@@ -62,6 +64,11 @@ public final class StateGate implements StateAccess {
 
     public BlockingQueries blockingQueries() {
         return blockingQueries;
+    }
+
+    /** The total time for which commands have waited for readers. */
+    public long waitedNanos() {
+        return waitedNanos.get();
     }
 
     public Inside inside() {
@@ -110,6 +117,7 @@ public final class StateGate implements StateAccess {
             lock.writeLock().lock();
             blockingQueries.commandContinues();
             delay = clock.getAsLong() - since;
+            waitedNanos.addAndGet(delay);
         }
         inside.set(Inside.COMMAND);
         try {

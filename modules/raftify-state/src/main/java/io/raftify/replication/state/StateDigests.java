@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ public final class StateDigests {
     private static final long TIMERS_LAYOUT = 1;
 
     private final ApplicationState state;
+    private final AtomicLong captureNanos = new AtomicLong();
 
     /** What was reported. */
     private final Set<Object> unhashed = ConcurrentHashMap.newKeySet();
@@ -64,6 +66,7 @@ public final class StateDigests {
      * that was acknowledged put it there, which is no reason to stop applying, here or anywhere.
      */
     public Captured capture() {
+        long start = System.nanoTime();
         Map<String, Supplier<byte[]>> parts = new LinkedHashMap<>();
         long size = 0;
         for (BeanState bean : state.beans()) {
@@ -90,7 +93,13 @@ public final class StateDigests {
                 addStreamed(bean, streamed, parts);
             }
         }
+        captureNanos.addAndGet(System.nanoTime() - start);
         return new Captured(size, () -> hashed(parts));
+    }
+
+    /** The total time of all captures. Callable from any thread. */
+    public long captureNanos() {
+        return captureNanos.get();
     }
 
     /** Null unless the latest digest of some part failed. Callable from any thread. */

@@ -135,6 +135,12 @@ final class InProcessMemberTransport implements MemberTransport {
     }
 
     @Override
+    public boolean isBackedUp(String peer) {
+        Link link = links.get(peer);
+        return link != null && link.isBackedUp();
+    }
+
+    @Override
     public boolean connected(String peer) {
         Link link = links.get(peer);
         return link != null && link.connection().connected();

@@ -2,6 +2,7 @@ package io.raftify.test.network;
 
 import com.google.protobuf.ByteString;
 import io.raftify.transport.MemberTransport.Responder;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,19 @@ final class InboundCall implements Responder {
     private final Connection connection;
     private final Link caller;
     private final long id;
+    private final Duration timeout;
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    InboundCall(Connection connection, Link caller, long id) {
+    InboundCall(Connection connection, Link caller, long id, Duration timeout) {
         this.connection = connection;
         this.caller = caller;
         this.id = id;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public Duration timeout() {
+        return timeout;
     }
 
     @Override

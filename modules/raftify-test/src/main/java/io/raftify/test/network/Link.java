@@ -5,6 +5,7 @@ import io.raftify.node.PeerAddress;
 import io.raftify.transport.CallFailure;
 import io.raftify.transport.MemberTransport.PeerConnection;
 import io.raftify.transport.OutgoingCall;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -100,6 +101,10 @@ final class Link {
         }
     }
 
+    boolean isBackedUp() {
+        return waitingBytes.get() >= maxWaitingBytes / 2;
+    }
+
     private boolean hasRoom() {
         return unanswered.size() < MAX_UNANSWERED && unansweredBytes < MAX_UNANSWERED_BYTES;
     }
@@ -122,7 +127,7 @@ final class Link {
         long id = ++lastId;
         int kind = call.kind();
         ByteString payload = call.payload();
-        InboundCall inbound = new InboundCall(over, this, id);
+        InboundCall inbound = new InboundCall(over, this, id, Duration.ofNanos(remaining));
         boolean sent = network.wire(owner.nodeId(), peer).carry(over.peer(), call.cost(), () -> {
             if (over.isOpen()) {
                 over.peer().deliver(owner.nodeId(), kind, payload, inbound);

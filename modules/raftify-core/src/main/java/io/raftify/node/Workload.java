@@ -1,0 +1,39 @@
+package io.raftify.node;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a member needs from its state machine to estimate the work of commands. Thread-safe, and no method blocks.
+ *
+ * <p>This part of a {@link Referee} is not in the supported API.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public interface Workload {
+
+    /** Treats all commands as one kind. */
+    Workload UNIFORM = new Workload() {};
+
+    /**
+     * Commands that share an estimate. A state machine has a bounded number of kinds.
+     *
+     * @param refusable whether the leader refuses such a command if its answer would come too late
+     */
+    record Kind(String name, boolean refusable) {
+
+        /** The kind of a command that the state machine cannot name. */
+        public static final Kind UNNAMED = new Kind("", true);
+    }
+
+    /** Names and classifies a serialized command. */
+    default Kind kindOf(ByteBuffer command) {
+        return Kind.UNNAMED;
+    }
+
+    /** The total time for which queries and captures of the state have kept commands from running. */
+    default long waitedNanos() {
+        return 0;
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftify.member.calls;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.raftify.member.apply.ApplyWork;
+import io.raftify.member.consensus.Outcome;
+import io.raftify.member.wire.Entry;
+import io.raftify.node.Workload;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The real queue and rule before a simulated disk and apply thread. All times are in simulated nanoseconds. */
+@NullMarked
+class SimulatedLeader implements ProposalQueue.Log, Workload {
+
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1_000 * MILLI;
+
+    /** The name of a command that must not be refused. */
+    static final String TIMER = "timer";
+
+    static final class Call {
+        final long work;
+        final long deadline;
+        long endedAt;
+        boolean applied;
+        Outcome.@Nullable Kind outcome;
+
+        Call(long work, long deadline) {
+            this.work = work;
+            this.deadline = deadline;
+        }
+
+        boolean succeeded() {
+            return outcome == Outcome.Kind.RESULT && endedAt <= deadline;
+        }
+
+        boolean refused() {
+            return outcome == Outcome.Kind.OVERLOADED && endedAt <= deadline;
+        }
+
+        boolean unknown() {
+            return !succeeded() && !refused();
+        }
+    }
+
+    private record Event(long at, long number, Runnable action) {}
+
+    private record Logged(Entry entry, Consumer<Outcome> ended) {}
+
+    final List<Call> calls = new ArrayList<>();
+    final PendingGate gate = new PendingGate(Integer.MAX_VALUE, Long.MAX_VALUE);
+    final Refusals refusals = new Refusals();
+    final ProposalQueue queue;
+
+    long now;
+    long term = 1;
+    long syncTime = MILLI;
+
+    /** How long the next command waits for queries. */
+    LongSupplier queryWait = () -> 0;
+
+    /** The log turns down this many of the next entries. */
+    int entriesToTurnDown;
+
+    private final Queue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    private final List<Logged> log = new ArrayList<>();
+    private long eventCount;
+    private int committed;
+    private int applied;
+    private boolean syncing;
+    private boolean applying;
+
+    SimulatedLeader() {
+        // The simulation takes the place of the timer.
+        ScheduledExecutorService stopped = Executors.newSingleThreadScheduledExecutor();
+        stopped.shutdown();
+        queue = new ProposalQueue(this, this, new Pending(stopped), refusals, () -> now);
+        look();
+    }
+
+    static Attempt attempt(byte[] entry, long deadline) {
+        return new Attempt(ProposedEntry.parse(entry), deadline, new Place(new PendingGate(1, 0), 0));
+    }
+
+    private void look() {
+        queue.look(now);
+        after(10 * MILLI, this::look);
+    }
+
+    private void after(long delay, Runnable action) {
+        events.add(new Event(now + delay, eventCount++, action));
+    }
+
+    void run(long duration) {
+        long end = now + duration;
+        while (events.element().at() <= end) {
+            Event next = events.remove();
+            now = next.at();
+            next.action().run();
+        }
+        now = end;
+    }
+
+    void runUntilIdle() {
+        while (gate.count() > 0) {
+            run(10 * MILLI);
+        }
+    }
+
+    /** An empty name gives an entry without a command. */
+    Call call(String name, long work, long timeout) {
+        Entry.Builder entry = Entry.newBuilder().setSequence(calls.size());
+        if (!name.isEmpty()) {
+            entry.setCommand(ByteString.copyFromUtf8(name));
+        }
+        Call call = new Call(work, now + timeout);
+        calls.add(call);
+        ProposedEntry proposed = ProposedEntry.parse(entry.build().toByteArray());
+        queue.take(new Attempt(proposed, call.deadline, new Place(gate, 0)), outcome -> {
+            call.outcome = outcome.kind();
+            call.endedAt = now;
+        });
+        return call;
+    }
+
+    int unapplied() {
+        return log.size() - applied;
+    }
+
+    @Override
+    public void take(ProposedEntry entry, Consumer<Outcome> ended) {
+        if (entriesToTurnDown > 0) {
+            entriesToTurnDown--;
+            ended.accept(Outcome.of(Outcome.Kind.NOT_TAKEN));
+        } else {
+            log.add(new Logged(entry.fields(), ended));
+            after(0, this::sync);
+        }
+    }
+
+    /** One sync runs at a time, and covers the entries that were there when it began. */
+    private void sync() {
+        if (syncing || committed == log.size()) {
+            return;
+        }
+        syncing = true;
+        int covered = log.size();
+        after(syncTime, () -> {
+            syncing = false;
+            committed = covered;
+            sync();
+            applyNext();
+        });
+    }
+
+    private void applyNext() {
+        if (applying || applied == committed) {
+            return;
+        }
+        applying = true;
+        Logged next = log.get(applied);
+        Call call = calls.get((int) next.entry().getSequence());
+        long waited = queryWait.getAsLong();
+        after(waited + call.work, () -> {
+            applying = false;
+            applied++;
+            call.applied = true;
+            queue.applied(new ApplyWork.Sample(next.entry(), next.entry().hasCommand(), call.work, waited));
+            next.ended().accept(Outcome.of(Outcome.Kind.RESULT));
+            applyNext();
+        });
+    }
+
+    @Override
+    public Kind kindOf(ByteBuffer command) {
+        String name = UTF_8.decode(command).toString();
+        return new Kind(name, !name.equals(TIMER));
+    }
+
+    @Override
+    public long ledTerm() {
+        return term;
+    }
+
+    @Override
+    public long lastIndex() {
+        return log.size();
+    }
+
+    @Override
+    public long commitIndex() {
+        return committed;
+    }
+}

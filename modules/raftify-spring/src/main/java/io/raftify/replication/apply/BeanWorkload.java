@@ -1,0 +1,74 @@
+package io.raftify.replication.apply;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.raftify.node.Workload;
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.timers.TaskHandlers;
+import io.raftify.replication.wire.CommandEnvelope;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Names the commands of replicated beans. Only the application's own commands can be refused, and its timers cannot. Thread-safe. */
+@NullMarked
+public final class BeanWorkload implements Workload {
+
+    /** The name follows the id of the codec, at the beginning of an envelope. */
+    private static final int HEAD_BYTES = 1_024;
+
+    private final BeanCatalog catalog;
+    private final TaskHandlers tasks;
+    private final LongSupplier waitedNanos;
+    private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+
+    public BeanWorkload(BeanCatalog catalog, TaskHandlers tasks, LongSupplier waitedNanos) {
+        this.catalog = catalog;
+        this.tasks = tasks;
+        this.waitedNanos = waitedNanos;
+    }
+
+    @Override
+    public Kind kindOf(ByteBuffer command) {
+        Kind kind = kinds.computeIfAbsent(nameOf(command), this::classify);
+        return kind != null ? kind : Kind.UNNAMED;
+    }
+
+    /** Returns null if this build has no such command. */
+    private @Nullable Kind classify(String name) {
+        BeanCatalog.Target target = catalog.isReady() ? catalog.command(name) : null;
+        if (target == null) {
+            return null;
+        }
+        boolean exempt = tasks.isTaskCommand(target.method())
+                || ReplicatedBean.isLibrary(target.method().beanClass());
+        return new Kind(name, !exempt);
+    }
+
+    /** Reads only the head, because protobuf copies a read-only buffer. Returns an empty name for bytes that are no envelope. */
+    private static String nameOf(ByteBuffer envelope) {
+        ByteBuffer head = envelope.slice(envelope.position(), Math.min(envelope.remaining(), HEAD_BYTES));
+        CodedInputStream fields = CodedInputStream.newInstance(head);
+        try {
+            for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == CommandEnvelope.COMMAND_FIELD_NUMBER) {
+                    return fields.readString();
+                }
+                fields.skipField(tag);
+            }
+            return "";
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    @Override
+    public long waitedNanos() {
+        return waitedNanos.getAsLong();
+    }
+}
