@@ -74,7 +74,8 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
             if (request.getRetry().getSequence() != 0) {
                 throw RemoteMethods.rejected("A unary call cannot have a session. Send it with a key alone.");
             }
-            Deadline deadline = Context.current().getDeadline();
+            // Other callers set short deadlines to skip a hanging member, and expect the command to continue.
+            Deadline deadline = request.hasRetry() ? Context.current().getDeadline() : null;
             return CallResponse.newBuilder()
                     .setResult(calls.call(
                             !command,
@@ -83,7 +84,8 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
                             key,
                             request.getNumbersAsStrings(),
                             request.hasRetry() ? request.getRetry() : null,
-                            Duration.ofMillis(deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS))))
+                            Duration.ofMillis(
+                                    deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)))))
                     .build();
         } catch (RuntimeException failed) {
             if (progress.succeeded()) {

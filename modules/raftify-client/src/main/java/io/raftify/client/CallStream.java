@@ -42,6 +42,14 @@ final class CallStream extends ClientCall.Listener<Answers> {
     /** Larger calls are sent alone, so that a member's message limit fails no other call. */
     private static final int FRAME_BYTES = 64 << 10;
 
+    /**
+     * A member stops reading a stream at 1,024 open calls or 8 MiB. Queries would then wait behind commands, and a command that has waited
+     * in gRPC's buffers would seem to have its whole timeout left.
+     */
+    private static final int MAX_OPEN_COMMANDS = 896;
+
+    private static final long MAX_OPEN_COMMAND_BYTES = 7 << 20;
+
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -63,7 +71,14 @@ final class CallStream extends ClientCall.Listener<Answers> {
     private final Pulse pulse = new Pulse();
 
     private final Map<Long, Waiting> unsent = new LinkedHashMap<>();
-    private final Map<Long, Failover<Answer>.Attempt> unanswered = new HashMap<>();
+    private final Map<Long, Waiting> unanswered = new HashMap<>();
+
+    /** The commands that wait until fewer are open. A command is open while it is unsent or unanswered. */
+    private final Map<Long, Waiting> heldBack = new LinkedHashMap<>();
+
+    private final LateCalls lateCalls = new LateCalls();
+    private int openCommands;
+    private long openCommandBytes;
     private long lastId;
     private boolean probing;
 
@@ -113,17 +128,66 @@ final class CallStream extends ClientCall.Listener<Answers> {
             }
             attempt.queuedOn(pulse);
             id = ++lastId;
-            unsent.put(id, new Waiting(invocation, attempt));
+            Waiting waiting = new Waiting(invocation, attempt);
+            if (invocation.getQuery() || (heldBack.isEmpty() && hasRoom())) {
+                enqueue(id, waiting);
+            } else {
+                heldBack.put(id, waiting);
+                if (accepted) {
+                    attempt.waitForRoom();
+                }
+            }
             retired = !shared;
         }
         write();
         return () -> cancel(id);
     }
 
+    private boolean hasRoom() {
+        return openCommands < MAX_OPEN_COMMANDS && openCommandBytes < MAX_OPEN_COMMAND_BYTES;
+    }
+
+    private void enqueue(Long id, Waiting waiting) {
+        unsent.put(id, waiting);
+        if (!waiting.call().getQuery()) {
+            openCommands++;
+            openCommandBytes += waiting.call().getSerializedSize();
+        }
+    }
+
+    /** Frees the room of a call that was unsent or unanswered. */
+    private void release(@Nullable Waiting ended) {
+        if (ended != null && !ended.call().getQuery()) {
+            openCommands--;
+            openCommandBytes -= ended.call().getSerializedSize();
+        }
+    }
+
+    /** Gives the free room to the commands that are held back, and returns those of them that have waited too long. */
+    private synchronized List<Waiting> fillRoom() {
+        List<Waiting> late = new ArrayList<>();
+        Iterator<Map.Entry<Long, Waiting>> commands = heldBack.entrySet().iterator();
+        while (commands.hasNext() && hasRoom()) {
+            Map.Entry<Long, Waiting> next = commands.next();
+            if (next.getValue().attempt().isRefusedBy(lateCalls)) {
+                late.add(next.getValue());
+            } else {
+                enqueue(next.getKey(), next.getValue());
+            }
+            commands.remove();
+        }
+        return late;
+    }
+
+    private synchronized boolean holdsCommandsBack() {
+        return !heldBack.isEmpty();
+    }
+
     private void cancel(Long id) {
         synchronized (this) {
-            unsent.remove(id);
-            unanswered.remove(id);
+            heldBack.remove(id);
+            release(unsent.remove(id));
+            release(unanswered.remove(id));
         }
         write();
     }
@@ -153,7 +217,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
     }
 
     private synchronized boolean hasCalls() {
-        return !unsent.isEmpty() || !unanswered.isEmpty();
+        return !unsent.isEmpty() || !unanswered.isEmpty() || !heldBack.isEmpty();
     }
 
     /** A channel leaves READY when the member shuts down gracefully, which waits for open streams. */
@@ -216,6 +280,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
 
     private void writeFrames(ClientCall<Invocations, Answers> out) {
         while (accepted && !halfClosed && out.isReady()) {
+            fillRoom().forEach(late -> late.attempt().waitedTooLong());
             Invocations frame = nextFrame();
             if (frame == null) {
                 break;
@@ -248,11 +313,13 @@ final class CallStream extends ClientCall.Listener<Answers> {
             Retry retry = waiting.attempt().markSent();
             if (retry != null) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(waiting.attempt().nanosLeft());
-                unanswered.put(next.getKey(), waiting.attempt());
+                unanswered.put(next.getKey(), waiting);
                 frame.addCalls(waiting.call().toBuilder()
                         .setRetry(retry)
                         .setId(next.getKey())
                         .setTimeoutMillis((int) Math.max(1, Math.min(millis, Integer.MAX_VALUE))));
+            } else {
+                release(waiting);
             }
             calls.remove();
         }
@@ -268,7 +335,11 @@ final class CallStream extends ClientCall.Listener<Answers> {
         pulse.beat(responseHeaders.get(Protocol.MEMBER));
         rejectOversized(Objects.requireNonNullElse(pulse.info(), MemberInfo.getDefaultInstance())
                 .getMaxRequestBytes());
-        accepted = true;
+        synchronized (this) {
+            accepted = true;
+            // Until now, they have waited for the connection.
+            heldBack.values().forEach(waiting -> waiting.attempt().waitForRoom());
+        }
         write();
     }
 
@@ -279,6 +350,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
                     .filter(waiting -> limit > 0 && waiting.call().getSerializedSize() > limit - ENVELOPE_BYTES)
                     .toList();
             unsent.values().removeAll(oversized);
+            oversized.forEach(this::release);
         }
         oversized.forEach(waiting -> waiting.attempt().tooLarge("its gRPC server accepts " + limit + " bytes"));
     }
@@ -297,7 +369,12 @@ final class CallStream extends ClientCall.Listener<Answers> {
         for (Answer answer : frame.getAnswersList()) {
             Failover<Answer>.Attempt attempt;
             synchronized (this) {
-                attempt = unanswered.remove(answer.getId());
+                Waiting answered = unanswered.remove(answer.getId());
+                release(answered);
+                if (answered != null && !answered.call().getQuery() && !answer.hasFailure()) {
+                    lateCalls.answeredAfter(answered.attempt().nanosSinceSent());
+                }
+                attempt = answered == null ? null : answered.attempt();
             }
             if (attempt != null && answer.getAllowsSession()) {
                 attempt.allowsSession();
@@ -312,21 +389,21 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 attempt.succeeded(answer);
             }
         }
-        if (retired) {
+        if (retired || holdsCommandsBack()) {
             write();
         }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        List<Failover<Answer>.Attempt> lost;
+        List<Failover<Answer>.Attempt> lost = new ArrayList<>();
         synchronized (this) {
             retired = true;
             closed = true;
-            lost = new ArrayList<>(unanswered.values());
-            unsent.values().forEach(waiting -> lost.add(waiting.attempt()));
-            unanswered.clear();
-            unsent.clear();
+            for (Map<Long, Waiting> calls : List.of(unanswered, unsent, heldBack)) {
+                calls.values().forEach(waiting -> lost.add(waiting.attempt()));
+                calls.clear();
+            }
         }
         member.forget(headers, this);
         write();

@@ -33,6 +33,10 @@ final class Failover<T> {
     private static final Set<String> ANY_MEMBER =
             Set.of(Protocol.OVERLOADED, Protocol.EXPIRED, Protocol.KEY_REQUIRED, "DiskFullException");
 
+    private static final Status WAITED_TOO_LONG = Status.ABORTED.withDescription(
+            "The cluster is overloaded, and the call has waited too long behind this client's other commands."
+                    + " Retry later, or reduce the load");
+
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Bounds the attempts on replaced connections that a request still waits for. */
@@ -81,11 +85,15 @@ final class Failover<T> {
     /** How long to wait for a member's next report. */
     private final long patience;
 
+    private final long timeoutNanos;
     private final long end;
     private long nextStart = System.nanoTime();
     private long bytes;
     private int attempts;
-    private int overloads;
+
+    /** The pause after the last refusal for overload; 0 if there was none. */
+    private long overloadPause;
+
     private Connection last;
     private boolean answered;
     private boolean maybeApplied;
@@ -113,6 +121,7 @@ final class Failover<T> {
         this.last = members.first(request.call().getQuery());
         CallIdentity identity = request.identity();
         this.maybeApplied = identity != null && identity.beginRequest();
+        this.timeoutNanos = timeout.toNanos();
         this.end = nextStart + timeout.toNanos();
     }
 
@@ -174,8 +183,11 @@ final class Failover<T> {
             if (ended) {
                 return;
             }
+            if (now - nextStart >= 0 && needsBudget() && !members.retryBudget().take(now)) {
+                nextStart = now + pauseAfterOverload();
+            }
             boolean paused = now - nextStart < 0;
-            next = paused || hasLiveAttempt(now) ? null : nextAttempt(now);
+            next = paused || hasLiveAttempt(now) || isTooLateAfterOverload(now) ? null : nextAttempt(now);
             if (inFlight.size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
                 Attempt oldest = inFlight.remove(0);
                 maybeApplied |= oldest.sent;
@@ -188,6 +200,28 @@ final class Failover<T> {
             members.using(next.member());
             next.send();
         }
+    }
+
+    /**
+     * Whether the next attempt would follow a repeated refusal for overload. The first retry is free, because a stopping member refuses
+     * calls in the same way. So are those of an urgent call, and those that can settle an unknown outcome.
+     */
+    private boolean needsBudget() {
+        boolean refusedAgain =
+                rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloadPause > PAUSE_NANOS;
+        return refusedAgain && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
+    }
+
+    /** The pause grows with the timeout, so that a patient call does not make more attempts than others. */
+    private long pauseAfterOverload() {
+        long longest = Math.max(4 * PAUSE_NANOS, Math.min(timeoutNanos / 10, MAX_PATIENCE_NANOS));
+        overloadPause = Math.min(Math.max(2 * overloadPause, PAUSE_NANOS), longest);
+        return overloadPause;
+    }
+
+    /** An attempt in the last tenth of the timeout could turn a refusal into an unknown outcome. */
+    private boolean isTooLateAfterOverload(long start) {
+        return overloadPause > 0 && end - start < timeoutNanos / 10;
     }
 
     private boolean hasLiveAttempt(long now) {
@@ -229,6 +263,9 @@ final class Failover<T> {
         }
         if (rejection != null && fate() == Fate.NOT_DONE) {
             report(rejection);
+        } else if (fate() == Fate.NOT_DONE && inFlight.stream().anyMatch(attempt -> attempt.waitsForRoom)) {
+            Throwable cause = WAITED_TOO_LONG.asRuntimeException();
+            report(new Failed(Fate.NOT_DONE, String.valueOf(cause.getMessage()), cause, Protocol.OVERLOADED));
         } else {
             Throwable cause = Status.DEADLINE_EXCEEDED
                     .withDescription("no answer within the timeout"
@@ -292,7 +329,9 @@ final class Failover<T> {
         private volatile Pulse pulse;
 
         private volatile boolean sent;
+        private volatile long sentAt;
         private volatile boolean alone;
+        private volatile boolean waitsForRoom;
         private Runnable cancel = () -> {};
 
         private Attempt(Connection member, long begun) {
@@ -357,8 +396,34 @@ final class Failover<T> {
             members.sessions().allowSession(request.call().getName());
         }
 
+        long nanosSinceSent() {
+            return System.nanoTime() - sentAt;
+        }
+
         long nanosLeft() {
             return end - System.nanoTime();
+        }
+
+        /** Its stream has too many open commands. */
+        void waitForRoom() {
+            waitsForRoom = true;
+        }
+
+        /** Whether it has waited for room until too little of its time is left. */
+        boolean isRefusedBy(LateCalls rule) {
+            long now = System.nanoTime();
+            return waitsForRoom && rule.refuses(timeoutNanos, end - now, now);
+        }
+
+        /** Ends the request, unless another attempt can still answer it. A retry would have even less time. */
+        void waitedTooLong() {
+            synchronized (Failover.this) {
+                if (ended || !inFlight.remove(this) || !inFlight.isEmpty()) {
+                    return;
+                }
+            }
+            Throwable cause = WAITED_TOO_LONG.asRuntimeException();
+            fail(String.valueOf(cause.getMessage()), cause, Protocol.OVERLOADED);
         }
 
         /** Whether a shared stream could not carry this attempt. */
@@ -382,6 +447,7 @@ final class Failover<T> {
                             : identity.stamp(pulse, !pulse.equals(link), fate() == Fate.UNKNOWN);
                 }
                 sent = retry != null;
+                sentAt = System.nanoTime();
                 if (!sent) {
                     inFlight.remove(this);
                 }
@@ -452,6 +518,9 @@ final class Failover<T> {
                     members.prefer(member);
                 }
             }
+            if (!request.call().getQuery()) {
+                members.retryBudget().succeeded();
+            }
             if (end()) {
                 result.complete(value);
             }
@@ -500,11 +569,12 @@ final class Failover<T> {
                 }
                 // A rejection says more than another attempt that the deadline cuts short.
                 long needed = Math.max(now - begun, unsupported == null ? 0 : share / 2);
-                long pause = type.equals(Protocol.OVERLOADED) ? PAUSE_NANOS << Math.min(overloads++, 2) : PAUSE_NANOS;
+                long pause = type.equals(Protocol.OVERLOADED) ? pauseAfterOverload() : PAUSE_NANOS;
                 // A member that has waited until the deadline had the command in its log, where a retry would only add
                 // to the backlog.
                 long useful = type.equals("OutcomeUnknownException") ? needed / 8 : 0;
-                boolean tooLate = end - now - pause <= (maybeApplied ? useful : needed);
+                boolean tooLate =
+                        end - now - pause <= (maybeApplied ? useful : needed) || isTooLateAfterOverload(now + pause);
                 boolean hopeless = maybeApplied && type.equals(Protocol.EXPIRED);
                 retry = RETRYABLE.contains(status.getCode()) && !((tooLate || hopeless) && inFlight.isEmpty());
                 if (type.equals(Protocol.KEY_REQUIRED) && fate() == Fate.NOT_DONE) {

@@ -49,6 +49,7 @@ final class Members {
     private final Consumer<ManagedChannelBuilder<?>> customizer;
     private final ClusterBinding cluster;
     private final ClientSessions sessions = new ClientSessions();
+    private final RetryBudget retryBudget = new RetryBudget(System.nanoTime());
     private final List<Connection> listed;
     private final AtomicReference<Connection> preferred;
     private final int followerChoice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
@@ -149,6 +150,10 @@ final class Members {
 
     ClusterBinding cluster() {
         return cluster;
+    }
+
+    RetryBudget retryBudget() {
+        return retryBudget;
     }
 
     ClientSessions sessions() {

@@ -180,9 +180,8 @@ public final class CommandCaller implements TaskProposer {
             this.observed = ObservedCall.ofCommand(method.command(), observers);
             Duration own = method.timeout();
             Duration usual = own != null ? own : CommandCaller.this.timeout;
-            // Giving up before a client does would make it add the command to the log again.
             CallScope client = CallScope.current();
-            this.timeout = client != null && client.timeout().compareTo(usual) > 0 ? client.timeout() : usual;
+            this.timeout = client != null ? client.timeoutInPlaceOf(usual) : usual;
         }
 
         CompletableFuture<byte[]> propose(@Nullable Object[] arguments) {

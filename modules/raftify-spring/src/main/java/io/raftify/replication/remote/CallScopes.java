@@ -7,17 +7,12 @@ import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.support.CallScope;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Converts what one client sends for the retries of its commands. Thread-safe. */
 public final class CallScopes {
 
     private static final int SECRET_BYTES = 16;
-    private static final long MAX_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(2);
-
-    /** Lets a rejection reach the client before its deadline. */
-    private static final long ANSWER_MILLIS = 250;
 
     private record Session(ByteString secret, long name) {}
 
@@ -25,25 +20,25 @@ public final class CallScopes {
     private volatile @Nullable Session latest;
 
     /**
-     * Returns null for a call without a key.
+     * Returns null for a call that has neither a key nor a timeout.
      *
      * @param key the idempotency key; empty for none
-     * @param timeout how long the client still waits
+     * @param timeout how long the client still waits; zero if it did not say
      */
     public @Nullable CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
         if (key.isEmpty()) {
-            return null;
+            return timeout.isZero() ? null : new CallScope(null, null, null, command, timeout, false);
         }
         if (retry == null) {
-            return new CallScope(key, null, null, command, Duration.ZERO);
+            return new CallScope(key, null, null, command, timeout, false);
         }
-        long millis = Math.min(timeout.toMillis(), MAX_WAIT_MILLIS);
         return new CallScope(
                 key,
                 retry.getYoung() ? null : ClientCall.keyed(retry.getIndex(), retry.getTimeMillis()),
                 retry.getSequence() == 0 ? null : session(retry),
                 command,
-                Duration.ofMillis(millis - ANSWER_MILLIS));
+                timeout,
+                true);
     }
 
     private ClientCall session(Retry retry) {

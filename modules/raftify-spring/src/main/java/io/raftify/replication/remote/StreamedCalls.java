@@ -2,6 +2,7 @@ package io.raftify.replication.remote;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.raftify.client.LateCalls;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;
@@ -51,6 +52,9 @@ public final class StreamedCalls {
     private final Supplier<List<RemoteLibrary>> libraries;
     private final Supplier<RaftNode> node;
     private final Supplier<Duration> readTimeout;
+
+    /** For the commands that wait for a thread, because their advice blocks. */
+    private final LateCalls lateCalls = new LateCalls();
 
     public StreamedCalls(
             BeanCatalog catalog,
@@ -216,7 +220,7 @@ public final class StreamedCalls {
         }
 
         private void invoke(RemoteMethod found, @Nullable Object[] arguments, boolean blocking) {
-            String refusal = refusal();
+            String refusal = refusal(blocking);
             if (refusal != null) {
                 client.accept(Failures.retryLater(request, refusal));
                 return;
@@ -229,12 +233,16 @@ public final class StreamedCalls {
             position = seen;
             Object value = null;
             Throwable failure = null;
+            long invokedAt = System.nanoTime();
             try (tracked) {
                 value = found.call(arguments, request.getQuery() ? null : scopeOf(found));
             } catch (Throwable thrown) {
                 failure = thrown;
             } finally {
                 seen.close();
+            }
+            if (isBlockingCommand(blocking) && failure == null) {
+                lateCalls.answeredAfter(System.nanoTime() - invokedAt);
             }
             CompletableFuture<?> detached = tracked.detached();
             if (detached == null) {
@@ -246,14 +254,33 @@ public final class StreamedCalls {
 
         private @Nullable CallScope scopeOf(RemoteMethod command) {
             Retry retry = request.hasRetry() ? request.getRetry() : null;
-            Duration left = Duration.ofMillis(request.getTimeoutMillis()).minusNanos(System.nanoTime() - arrived);
+            long timeout = timeoutNanos();
+            Duration left = Duration.ofNanos(timeout == 0 ? 0 : Math.max(1, timeout - (System.nanoTime() - arrived)));
             return origin.scopes().of(command.signature().command(), request.getKey(), retry, left);
         }
 
-        private @Nullable String refusal() {
-            long timeout = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
-            return timeout > 0 && System.nanoTime() - arrived > timeout
-                    ? "The call timed out before this member could start it."
+        private boolean isBlockingCommand(boolean blocking) {
+            return blocking && !request.getQuery();
+        }
+
+        /** Zero if the client has named no timeout. */
+        private long timeoutNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
+        }
+
+        private @Nullable String refusal(boolean blocking) {
+            long timeout = timeoutNanos();
+            if (timeout == 0) {
+                return origin.refusal();
+            }
+            long now = System.nanoTime();
+            long left = timeout - (now - arrived);
+            boolean late = isBlockingCommand(blocking) && lateCalls.refuses(timeout, left, now);
+            if (left < 0) {
+                return "The call timed out before this member could start it.";
+            }
+            return late
+                    ? "The member is overloaded, and the call has waited too long for a thread. Retry later, or reduce the load."
                     : origin.refusal();
         }
 
