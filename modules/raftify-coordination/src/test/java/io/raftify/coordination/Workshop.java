@@ -1,0 +1,104 @@
+package io.raftify.coordination;
+
+import io.raftify.annotation.IdempotencyKey;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.leadership.LeaderOnly;
+import io.raftify.leadership.Leadership;
+import io.raftify.replication.StoredMap;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Import;
+
+/** Its commands occupy the apply thread for a given time without using a processor, so the capacity does not depend on the machine. */
+@NullMarked
+class Workshop {
+
+    static final String NO_CHECKS = "raftify.determinism.check=off";
+
+    /** A long query lasts until this completes. */
+    static volatile CompletableFuture<Boolean> queryEnds = new CompletableFuture<>();
+
+    @Import({TestApplication.class, Workshop.class, Auditor.class})
+    static class Application {}
+
+    static class Auditor {
+
+        private final Workshop workshop;
+        private final ObjectProvider<Leadership> leadership;
+
+        Auditor(Workshop workshop, ObjectProvider<Leadership> leadership) {
+            this.workshop = workshop;
+            this.leadership = leadership;
+        }
+
+        @LeaderOnly
+        public void audit(CompletableFuture<OptionalLong> token) {
+            workshop.longQuery();
+            token.complete(leadership.getObject().token());
+        }
+    }
+
+    @Value("${raftify.deployment.revision:1}")
+    private int revision;
+
+    /** The ids by their position. The test kit would hash a list in the heap after every command. */
+    @ReplicatedState
+    private final StoredMap<Integer, Long> done = StoredMap.create();
+
+    @ReplicatedCommand("workshop.work")
+    public CompletableFuture<Integer> work(long id, int millis) {
+        return run(id, millis);
+    }
+
+    @ReplicatedCommand(value = "workshop.work-soon", timeout = "500ms")
+    public CompletableFuture<Integer> workSoon(long id, int millis) {
+        return run(id, millis);
+    }
+
+    @ReplicatedCommand(value = "workshop.work-in-30s", timeout = "30s")
+    public CompletableFuture<Integer> workWithin30Seconds(long id, int millis) {
+        return run(id, millis);
+    }
+
+    @ReplicatedCommand(value = "workshop.work-in-90s", timeout = "90s")
+    public CompletableFuture<Integer> workWithin90Seconds(long id, int millis) {
+        return run(id, millis);
+    }
+
+    @ReplicatedCommand("workshop.work-once")
+    public CompletableFuture<Integer> workOnce(@IdempotencyKey String key, long id, int millis) {
+        return run(id, millis);
+    }
+
+    private CompletableFuture<Integer> run(long id, int millis) {
+        try {
+            // Reading a clock would make the command erratic, so that the members compare their states after it.
+            Thread.sleep(millis);
+        } catch (InterruptedException closing) {
+            throw new IllegalStateException(closing);
+        }
+        done.put(done.size(), id);
+        return CompletableFuture.completedFuture(revision);
+    }
+
+    @ReplicatedQuery
+    public List<Long> done() {
+        return List.copyOf(done.values());
+    }
+
+    @ReplicatedQuery
+    public CompletableFuture<Integer> count() {
+        return CompletableFuture.completedFuture(done.size());
+    }
+
+    @ReplicatedQuery
+    public boolean longQuery() {
+        return queryEnds.join();
+    }
+}
