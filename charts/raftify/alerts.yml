@@ -148,6 +148,15 @@ groups:
           summary: "The p99 {{ $labels.kind }} latency on {{ $labels.instance }} is above 1 s."
           runbook_url: docs/troubleshooting.md#calls-are-slow
 
+      - alert: RaftifyNearCapacity
+        expr: avg_over_time(raftify_apply_utilization[5m]) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} runs commands for over 80 % of the time."
+          runbook_url: docs/troubleshooting.md#the-cluster-is-overloaded
+
       - alert: RaftifySlowDisk
         expr: histogram_quantile(0.99, rate(raftify_log_fsync_seconds_bucket[5m])) > 0.25
         for: 10m

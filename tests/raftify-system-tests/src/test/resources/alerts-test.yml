@@ -234,6 +234,21 @@ tests:
           - labels: '{alertname="RaftifyCommandsFailing",job="shop"}'
             value: 1
 
+  - name: RaftifyNearCapacity
+    interval: 1m
+    input_series:
+      - series: 'raftify_apply_utilization{job="shop",instance="a"}'
+        values: 0.7x29 0.95x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyNearCapacity",job="shop"}'
+            value: 1
+
   - name: RaftifyQueriesFailing
     interval: 1m
     input_series:

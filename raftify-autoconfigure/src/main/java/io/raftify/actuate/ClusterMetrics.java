@@ -73,6 +73,9 @@ public final class ClusterMetrics implements MeterBinder {
                 .description("The part of the table file in free pages")
                 .baseUnit("bytes")
                 .register(registry);
+        Gauge.builder("raftify.apply.utilization", node, RaftNode::applyUtilization)
+                .description("The share of the last ten seconds in which this member has applied entries")
+                .register(registry);
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);
