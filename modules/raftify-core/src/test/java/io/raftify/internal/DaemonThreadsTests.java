@@ -94,6 +94,7 @@ class DaemonThreadsTests {
                         "TransportThreads",
                         // The engine and raftify-client do not depend on raftify-core.
                         "DisruptorBuilder",
+                        "CallPool",
                         "Members",
                         // Starts applications on behalf of a test, and so must pass the test's context on.
                         "InParallel");

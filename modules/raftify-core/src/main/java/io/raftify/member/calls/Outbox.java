@@ -35,7 +35,7 @@ final class Outbox {
     /** Sends one command. */
     interface Sender {
 
-        /** @param done to be run once, when the attempt has ended or was not made */
+        /** Runs {@code done} once, when the attempt has ended or was not made. */
         void send(String leader, Runnable done);
     }
 
