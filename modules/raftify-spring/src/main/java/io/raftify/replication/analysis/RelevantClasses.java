@@ -39,7 +39,9 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 final class RelevantClasses {
 
+    /** For each class of held objects, so that a large table hides no object of another class. */
     private static final int MAX_OBJECTS_PER_HOLDER = 10_000;
+
     private static final String OBJECT = Type.getInternalName(Object.class);
 
     /** A class, which need not be loaded. */
@@ -50,8 +52,8 @@ final class RelevantClasses {
 
         final Set<Node> predecessors = new HashSet<>();
 
-        /** The objects in the fields of this class that have been followed. */
-        final Set<Object> held = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        /** The objects in the fields of this class that have been followed, by their class. */
+        final Map<Class<?>, Set<Object>> held = new HashMap<>();
 
         Node(boolean isLibrary) {
             this.isLibrary = isLibrary;
@@ -207,9 +209,11 @@ final class RelevantClasses {
         if (value == null || isPlainData(value.getClass())) {
             return;
         }
-        if (holder.held.size() >= MAX_OBJECTS_PER_HOLDER) {
+        Set<Object> held = holder.held.computeIfAbsent(
+                value.getClass(), type -> Collections.newSetFromMap(new IdentityHashMap<>(0)));
+        if (held.size() >= MAX_OBJECTS_PER_HOLDER) {
             relevant.add(holder);
-        } else if (holder.held.add(value)) {
+        } else if (held.add(value)) {
             pending.add(new Step(holder, () -> follow(holder, value)));
         }
     }

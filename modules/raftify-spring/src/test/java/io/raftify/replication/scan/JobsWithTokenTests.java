@@ -67,6 +67,23 @@ class JobsWithTokenTests {
                 public static void fire() { hook.run(); }
             }
 
+            record Row(int number) {}
+
+            record Step(Runnable action) { public void perform() { action.run(); } }
+
+            class Pipeline {
+                private final List<List<Row>> tables = new ArrayList<>();
+                private final List<List<Step>> stages = new ArrayList<>();
+                public Pipeline() {
+                    for (int row = 0; row < 20_000; row++) {
+                        if (row % 500 == 0) { tables.add(new ArrayList<>()); }
+                        tables.get(row / 500).add(new Row(row));
+                    }
+                }
+                public void add(Step step) { stages.add(new ArrayList<>(List.of(step))); }
+                public void process() { stages.get(0).get(0).perform(); }
+            }
+
             class Quiet implements Listener { public void done() {} }
 
             class Listeners { public static Listener quiet() { return new Quiet(); } }
@@ -118,6 +135,14 @@ class JobsWithTokenTests {
 
             record UsesEngine(Engine engine) {
                 @LeaderOnly public void job() { engine.process(); }
+            }
+
+            class Steps {
+                public Steps(Pipeline pipeline, Leadership leadership) { pipeline.add(new Step(() -> leadership.token())); }
+            }
+
+            record UsesPipeline(Pipeline pipeline) {
+                @LeaderOnly public void job() { pipeline.process(); }
             }
 
             class GlobalRegistration {
@@ -191,6 +216,7 @@ class JobsWithTokenTests {
                 "PassesBean FencedListener",
                 "PassesRunnable FencedTask",
                 "UsesEngine org.paper.Engine Registration",
+                "UsesPipeline org.paper.Pipeline Steps",
                 "UsesGlobal GlobalRegistration"
             })
     void findsACallbackThroughALibrary(String beans) throws Exception {
