@@ -62,8 +62,11 @@ final class Backlog<T> {
             refresh();
         }
         boolean behind = !items.isEmpty();
+        double usedHeap = behind ? usedHeap() : 0;
         for (T value : added) {
-            items.add(new Item<>(value, behind));
+            Item<T> item = new Item<>(value, behind);
+            item.refresh(usedHeap);
+            items.add(item);
         }
         if (behind && !scheduled) {
             scheduled = true;
@@ -118,9 +121,13 @@ final class Backlog<T> {
         return scheduled;
     }
 
-    private void refresh() {
+    private static double usedHeap() {
         Runtime runtime = Runtime.getRuntime();
-        double usedHeap = (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
+        return (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory();
+    }
+
+    private void refresh() {
+        double usedHeap = usedHeap();
         for (Item<T> item : items) {
             item.refresh(usedHeap);
         }
