@@ -179,8 +179,8 @@ final class CallStream extends ClientCall.Listener<Answers> {
         return late;
     }
 
-    private synchronized boolean holdsCommandsBack() {
-        return !heldBack.isEmpty();
+    private synchronized boolean canFillRoom() {
+        return !heldBack.isEmpty() && hasRoom();
     }
 
     private void cancel(Long id) {
@@ -282,10 +282,11 @@ final class CallStream extends ClientCall.Listener<Answers> {
         while (accepted && !halfClosed && out.isReady()) {
             fillRoom().forEach(late -> late.attempt().waitedTooLong());
             Invocations frame = nextFrame();
-            if (frame == null) {
+            if (frame != null) {
+                out.sendMessage(frame);
+            } else if (!canFillRoom()) {
                 break;
             }
-            out.sendMessage(frame);
         }
         if (overdue) {
             out.cancel("The member did not end a stream without calls", null);
@@ -372,7 +373,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 Waiting answered = unanswered.remove(answer.getId());
                 release(answered);
                 if (answered != null && !answered.call().getQuery() && !answer.hasFailure()) {
-                    lateCalls.answeredAfter(answered.attempt().nanosSinceSent());
+                    lateCalls.answered(answered.attempt().sentAt(), lastAnswer);
                 }
                 attempt = answered == null ? null : answered.attempt();
             }
@@ -389,7 +390,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
                 attempt.succeeded(answer);
             }
         }
-        if (retired || holdsCommandsBack()) {
+        if (retired || canFillRoom()) {
             write();
         }
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -90,10 +91,7 @@ final class Failover<T> {
     private long nextStart = System.nanoTime();
     private long bytes;
     private int attempts;
-
-    /** The pause after the last refusal for overload; 0 if there was none. */
-    private long overloadPause;
-
+    private int overloads;
     private Connection last;
     private boolean answered;
     private boolean maybeApplied;
@@ -147,6 +145,10 @@ final class Failover<T> {
         }
     }
 
+    boolean isQuery() {
+        return request.call().getQuery();
+    }
+
     void closed() {
         String message = "The client was closed";
         fail(message, Status.UNAVAILABLE.withDescription(message).asRuntimeException(), "");
@@ -184,7 +186,7 @@ final class Failover<T> {
                 return;
             }
             if (now - nextStart >= 0 && needsBudget() && !members.retryBudget().take(now)) {
-                nextStart = now + pauseAfterOverload();
+                nextStart = now + pauseForBudget();
             }
             boolean paused = now - nextStart < 0;
             next = paused || hasLiveAttempt(now) || isTooLateAfterOverload(now) ? null : nextAttempt(now);
@@ -207,21 +209,19 @@ final class Failover<T> {
      * calls in the same way. So are those of an urgent call, and those that can settle an unknown outcome.
      */
     private boolean needsBudget() {
-        boolean refusedAgain =
-                rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloadPause > PAUSE_NANOS;
+        boolean refusedAgain = rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloads > 1;
         return refusedAgain && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
     }
 
-    /** The pause grows with the timeout, so that a patient call does not make more attempts than others. */
-    private long pauseAfterOverload() {
-        long longest = Math.max(4 * PAUSE_NANOS, Math.min(timeoutNanos / 10, MAX_PATIENCE_NANOS));
-        overloadPause = Math.min(Math.max(2 * overloadPause, PAUSE_NANOS), longest);
-        return overloadPause;
+    /** It is random, so that the calls that were refused together use the budget one after another. */
+    private long pauseForBudget() {
+        long longest = Math.min(timeoutNanos / 5, MAX_PATIENCE_NANOS);
+        return PAUSE_NANOS + ThreadLocalRandom.current().nextLong(longest + 1);
     }
 
     /** An attempt in the last tenth of the timeout could turn a refusal into an unknown outcome. */
     private boolean isTooLateAfterOverload(long start) {
-        return overloadPause > 0 && end - start < timeoutNanos / 10;
+        return overloads > 0 && end - start < timeoutNanos / 10;
     }
 
     private boolean hasLiveAttempt(long now) {
@@ -396,8 +396,8 @@ final class Failover<T> {
             members.sessions().allowSession(request.call().getName());
         }
 
-        long nanosSinceSent() {
-            return System.nanoTime() - sentAt;
+        long sentAt() {
+            return sentAt;
         }
 
         long nanosLeft() {
@@ -518,7 +518,7 @@ final class Failover<T> {
                     members.prefer(member);
                 }
             }
-            if (!request.call().getQuery()) {
+            if (!isQuery()) {
                 members.retryBudget().succeeded();
             }
             if (end()) {
@@ -569,7 +569,7 @@ final class Failover<T> {
                 }
                 // A rejection says more than another attempt that the deadline cuts short.
                 long needed = Math.max(now - begun, unsupported == null ? 0 : share / 2);
-                long pause = type.equals(Protocol.OVERLOADED) ? pauseAfterOverload() : PAUSE_NANOS;
+                long pause = type.equals(Protocol.OVERLOADED) ? PAUSE_NANOS << Math.min(overloads++, 2) : PAUSE_NANOS;
                 // A member that has waited until the deadline had the command in its log, where a retry would only add
                 // to the backlog.
                 long useful = type.equals("OutcomeUnknownException") ? needed / 8 : 0;

@@ -23,15 +23,21 @@ public final class LateCalls {
     /** A leader that takes longer than this refuses late commands itself. */
     private static final long LONGEST_LATENCY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** What exceeds this between two answers counts as a stall. */
+    private static final long LONGEST_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     /** The longest timeout of the commands that were refused in the present overload; 0 if there is no overload. */
     private long refusedTimeout;
 
     private long refusedAt;
+    private long answeredAt;
     private long latency;
 
-    /** A command was answered this long after it had left the queue. */
-    public synchronized void answeredAfter(long nanos) {
-        latency = Math.min(nanos, LONGEST_LATENCY_NANOS);
+    /** A command that left the queue at that time has its result. The estimate rises only while answers flow, so a stall hardly changes it. */
+    public synchronized void answered(long sentAt, long now) {
+        long rise = Math.max(0, Math.min(now - answeredAt, LONGEST_GAP_NANOS)) / 2;
+        latency = Math.min(Math.min(now - sentAt, latency + rise), LONGEST_LATENCY_NANOS);
+        answeredAt = now;
     }
 
     /** Returns whether to refuse the command whose turn has come. All times are in nanoseconds. */

@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -34,6 +35,9 @@ final class Members {
 
     static final int MAX_PENDING_CALLS = 16_384;
     static final long MAX_PENDING_BYTES = 64 << 20;
+
+    /** This many queries are admitted even if commands have used up the number of calls. */
+    private static final int RESERVED_QUERIES = 1_024;
 
     private static final System.Logger log = System.getLogger(Members.class.getName());
 
@@ -55,6 +59,7 @@ final class Members {
     private final int followerChoice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     private final Set<Failover<?>> pending = ConcurrentHashMap.newKeySet();
     private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicInteger pendingQueries = new AtomicInteger();
     private final OncePerSecond leaderSearch = new OncePerSecond();
     private final OncePerSecond search = new OncePerSecond();
     private final AtomicBoolean fellBack = new AtomicBoolean();
@@ -334,12 +339,17 @@ final class Members {
             return true;
         }
         long before = pendingBytes.getAndAdd(bytes);
-        return pending.size() <= MAX_PENDING_CALLS && (before == 0 || before + bytes <= MAX_PENDING_BYTES);
+        boolean reserved = request.isQuery() && pendingQueries.incrementAndGet() <= RESERVED_QUERIES;
+        return (reserved || pending.size() <= MAX_PENDING_CALLS)
+                && (before == 0 || before + bytes <= MAX_PENDING_BYTES);
     }
 
     void release(Failover<?> request, long bytes) {
         if (pending.remove(request) && bytes != 0) {
             pendingBytes.addAndGet(-bytes);
+            if (request.isQuery()) {
+                pendingQueries.decrementAndGet();
+            }
         }
     }
 

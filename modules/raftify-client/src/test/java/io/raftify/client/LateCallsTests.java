@@ -23,12 +23,23 @@ class LateCallsTests {
     }
 
     @Test
-    void commandNeedsTheTimeThatTheLastAnswerTook() {
-        rule.answeredAfter(MILLISECONDS.toNanos(800));
+    void commandNeedsTheTimeThatRecentAnswersTook() {
+        for (long now = -3_000; now < 0; now++) {
+            rule.answered(MILLISECONDS.toNanos(now - 800), MILLISECONDS.toNanos(now));
+        }
 
         assertThat(refuses(5_000, 900, 0)).isFalse();
         assertThat(refuses(200, 190, 0)).as("a call that has hardly waited").isFalse();
         assertThat(refuses(5_000, 700, 0)).isTrue();
+    }
+
+    @Test
+    void stallGetsNoCommandRefused() {
+        for (int answer = 0; answer < 900; answer++) {
+            rule.answered(0, MILLISECONDS.toNanos(3_000 + answer / 10));
+        }
+
+        assertThat(refuses(4_000, 900, 3_100)).isFalse();
     }
 
     @Test

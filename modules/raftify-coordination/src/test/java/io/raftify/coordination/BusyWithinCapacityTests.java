@@ -139,6 +139,16 @@ class BusyWithinCapacityTests {
         calls.assertAppliedInOrder(cluster.leader().bean(Workshop.class).done());
     }
 
+    @Test
+    void clientRetriesABurstThroughASmallMaxPending(RaftCluster cluster) {
+        cluster.startOver(ApplicationVersion.current().withProperties("raftify.proposal.max-pending=50"));
+        Workshop client = cluster.client("raftify.client.timeout=30s").bean(Workshop.class);
+
+        new Arrivals(List.of(client), (shop, id) -> shop.work(id, 5))
+                .atOnce(1_500)
+                .assertAllSucceed();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"200ms", "10m"})
     void clientWorksWithAVeryShortOrVeryLongTimeout(String timeout, RaftCluster cluster) {

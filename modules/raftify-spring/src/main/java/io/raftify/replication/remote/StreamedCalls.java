@@ -242,7 +242,7 @@ public final class StreamedCalls {
                 seen.close();
             }
             if (isBlockingCommand(blocking) && failure == null) {
-                lateCalls.answeredAfter(System.nanoTime() - invokedAt);
+                lateCalls.answered(invokedAt, System.nanoTime());
             }
             CompletableFuture<?> detached = tracked.detached();
             if (detached == null) {
