@@ -8,6 +8,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.raftify.client.overload.LateCalls;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Failure;

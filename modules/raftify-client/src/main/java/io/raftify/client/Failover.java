@@ -3,6 +3,7 @@ package io.raftify.client;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.raftify.client.CallFailedException.Fate;
+import io.raftify.client.overload.LateCalls;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;
 import java.time.Duration;

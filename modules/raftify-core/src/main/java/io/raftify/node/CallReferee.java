@@ -23,8 +23,8 @@ public interface CallReferee {
     }
 
     /** The same object at every call. */
-    default Workload workload() {
-        return Workload.UNIFORM;
+    default WorkReferee workload() {
+        return WorkReferee.UNIFORM;
     }
 
     /** The note for the next entry that this leader appends; empty for none. */

@@ -16,7 +16,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import io.raftify.replication.admission.RejectedEntryCheck;
 import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.apply.BeanWorkload;
@@ -109,7 +109,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
     private final HeldEvents events;
     private final Deployments deployments;
     private final EntryWriter withoutDeployment;
-    private final Workload workload;
+    private final BeanWorkload workload;
     private final Supplier<QueryCaller> queries;
     private final Supplier<RetiredBeans> retired;
     private final BiFunction<StateDigests, Checkpoints, History> histories;
@@ -371,6 +371,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
 
     private CommandOutcome applyNow(CommittedCommand committed, CommandEffects effects) {
         CommandEnvelope envelope = read(committed);
+        workload.running(envelope.getCommand());
         return envelope.getExactValues()
                 ? applyNow(committed, envelope, effects)
                 : waiver.apply(() -> applyNow(committed, envelope, effects));
@@ -586,7 +587,7 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         }
 
         @Override
-        public Workload workload() {
+        public WorkReferee workload() {
             return workload;
         }
 

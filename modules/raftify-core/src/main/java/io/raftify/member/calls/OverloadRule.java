@@ -1,6 +1,6 @@
 package io.raftify.member.calls;
 
-import io.raftify.node.Workload.Kind;
+import io.raftify.node.WorkReferee.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -322,7 +322,9 @@ final class OverloadRule {
 
     private long workOf(Tickets tickets, ToDoubleFunction<Estimate> measure) {
         double sum = 0;
-        for (Estimate estimate : inUse) {
+        // This runs several times for each command, so it creates no iterator.
+        for (int i = 0; i < inUse.size(); i++) {
+            Estimate estimate = inUse.get(i);
             int count = tickets == Tickets.IN_LOG ? estimate.inLog : estimate.admitted;
             sum += count * measure.applyAsDouble(estimate);
         }

@@ -3,7 +3,7 @@ package io.raftify.member.calls;
 import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -67,7 +67,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     }
 
     private final Log log;
-    private final Workload workload;
+    private final WorkReferee workload;
     private final Pending pending;
     private final Refusals refusals;
     private final LongSupplier clock;
@@ -88,7 +88,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     private boolean watched;
     private long searchedAt;
 
-    ProposalQueue(Log log, Workload workload, Pending pending, Refusals refusals, LongSupplier clock) {
+    ProposalQueue(Log log, WorkReferee workload, Pending pending, Refusals refusals, LongSupplier clock) {
         this.log = log;
         this.workload = workload;
         this.pending = pending;
@@ -111,7 +111,8 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
 
     private void enqueue(Attempt attempt, Consumer<Outcome> ended) {
         Entry fields = attempt.entry().fields();
-        Workload.Kind kind = fields.hasCommand() ? kindOf(fields) : null;
+        WorkReferee.Kind kind =
+                fields.hasCommand() ? workload.kindOf(fields.getCommand().asReadOnlyByteBuffer()) : null;
         Outcome refusal = null;
         boolean needsWatch = false;
         synchronized (this) {
@@ -136,10 +137,6 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         passOn();
     }
 
-    private Workload.Kind kindOf(Entry entry) {
-        return workload.kindOf(entry.getCommand().asReadOnlyByteBuffer());
-    }
-
     private Outcome tooLate(Attempt attempt, long now) {
         refusals.add(now);
         return Outcome.of(
@@ -161,7 +158,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     @Override
     public void applied(ApplyWork.Sample sample) {
         Entry entry = sample.entry();
-        Workload.Kind kind = sample.ran() ? kindOf(entry) : null;
+        WorkReferee.Kind kind = sample.ran() ? workload.lastRun() : null;
         synchronized (this) {
             if (!unapplied.isEmpty()) {
                 // Entries with priority and entries of other leaders have not come through this queue.

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The real queue and rule before a simulated disk and apply thread. All times are in simulated nanoseconds. */
 @NullMarked
-class SimulatedLeader implements ProposalQueue.Log, Workload {
+class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
 
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
@@ -188,6 +188,11 @@ class SimulatedLeader implements ProposalQueue.Log, Workload {
     public Kind kindOf(ByteBuffer command) {
         String name = UTF_8.decode(command).toString();
         return new Kind(name, !name.equals(TIMER));
+    }
+
+    @Override
+    public Kind lastRun() {
+        return kindOf(log.get(applied - 1).entry().getCommand().asReadOnlyByteBuffer());
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.raftify.replication.apply;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.timers.TaskHandlers;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Names the commands of replicated beans. Only the application's own commands can be refused, and its timers cannot. Thread-safe. */
 @NullMarked
-public final class BeanWorkload implements Workload {
+public final class BeanWorkload implements WorkReferee {
 
     /** The name follows the id of the codec, at the beginning of an envelope. */
     private static final int HEAD_BYTES = 1_024;
@@ -26,6 +26,7 @@ public final class BeanWorkload implements Workload {
     private final TaskHandlers tasks;
     private final LongSupplier waitedNanos;
     private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+    private volatile Kind lastRun = Kind.UNNAMED;
 
     public BeanWorkload(BeanCatalog catalog, TaskHandlers tasks, LongSupplier waitedNanos) {
         this.catalog = catalog;
@@ -35,7 +36,24 @@ public final class BeanWorkload implements Workload {
 
     @Override
     public Kind kindOf(ByteBuffer command) {
-        Kind kind = kinds.computeIfAbsent(nameOf(command), this::classify);
+        return kindNamed(nameOf(command));
+    }
+
+    /** The state machine begins to run this command. */
+    public void running(String name) {
+        lastRun = kindNamed(name);
+    }
+
+    @Override
+    public Kind lastRun() {
+        return lastRun;
+    }
+
+    private Kind kindNamed(String name) {
+        Kind kind = kinds.get(name);
+        if (kind == null) {
+            kind = kinds.computeIfAbsent(name, this::classify);
+        }
         return kind != null ? kind : Kind.UNNAMED;
     }
 
@@ -50,9 +68,10 @@ public final class BeanWorkload implements Workload {
         return new Kind(name, !exempt);
     }
 
-    /** Reads only the head, because protobuf copies a read-only buffer. Returns an empty name for bytes that are no envelope. */
+    /** Copies only the head, because protobuf would copy all of a read-only buffer. Returns an empty name for bytes that are no envelope. */
     private static String nameOf(ByteBuffer envelope) {
-        ByteBuffer head = envelope.slice(envelope.position(), Math.min(envelope.remaining(), HEAD_BYTES));
+        byte[] head = new byte[Math.min(envelope.remaining(), HEAD_BYTES)];
+        envelope.get(envelope.position(), head);
         CodedInputStream fields = CodedInputStream.newInstance(head);
         try {
             for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.node.Referee;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
@@ -502,7 +502,7 @@ public final class Deployment implements Referee, AutoCloseable {
     }
 
     @Override
-    public Workload workload() {
+    public WorkReferee workload() {
         return state.workload();
     }
 

@@ -1,7 +1,7 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.node.Referee;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import io.raftify.replication.wire.LeaderNote;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,10 +14,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class EntryWriter implements Referee {
 
-    private final Workload workload;
+    private final WorkReferee workload;
     private boolean preview5;
 
-    public EntryWriter(Workload workload) {
+    public EntryWriter(WorkReferee workload) {
         this.workload = workload;
     }
 
@@ -32,7 +32,7 @@ public final class EntryWriter implements Referee {
     }
 
     @Override
-    public Workload workload() {
+    public WorkReferee workload() {
         return workload;
     }
 

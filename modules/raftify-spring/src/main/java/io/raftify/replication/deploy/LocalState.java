@@ -1,7 +1,7 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.node.StallReferee.BlockingQuery;
-import io.raftify.node.Workload;
+import io.raftify.node.WorkReferee;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.FieldPart;
@@ -34,7 +34,7 @@ public interface LocalState {
 
     ExposureLimit exposureLimit();
 
-    Workload workload();
+    WorkReferee workload();
 
     /** See {@link io.raftify.node.StallReferee#blockingQuery}. */
     @Nullable BlockingQuery blockingQuery();

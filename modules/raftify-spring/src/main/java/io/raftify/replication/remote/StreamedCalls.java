@@ -2,7 +2,7 @@ package io.raftify.replication.remote;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.raftify.client.LateCalls;
+import io.raftify.client.overload.LateCalls;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;

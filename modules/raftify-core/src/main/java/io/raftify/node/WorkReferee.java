@@ -11,10 +11,10 @@ import org.jspecify.annotations.NullMarked;
  * @since 0.1.0
  */
 @NullMarked
-public interface Workload {
+public interface WorkReferee {
 
     /** Treats all commands as one kind. */
-    Workload UNIFORM = new Workload() {};
+    WorkReferee UNIFORM = new WorkReferee() {};
 
     /**
      * Commands that share an estimate. A state machine has a bounded number of kinds.
@@ -29,6 +29,11 @@ public interface Workload {
 
     /** Names and classifies a serialized command. */
     default Kind kindOf(ByteBuffer command) {
+        return Kind.UNNAMED;
+    }
+
+    /** The kind of the command that the state machine has just run, which it need not parse again. */
+    default Kind lastRun() {
         return Kind.UNNAMED;
     }
 

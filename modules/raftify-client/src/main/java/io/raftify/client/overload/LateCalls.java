@@ -1,4 +1,4 @@
-package io.raftify.client;
+package io.raftify.client.overload;
 
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;

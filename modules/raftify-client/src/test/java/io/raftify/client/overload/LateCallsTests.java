@@ -1,4 +1,4 @@
-package io.raftify.client;
+package io.raftify.client.overload;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
