@@ -35,6 +35,27 @@ public sealed interface StoredIndex<I, K, V> permits DefaultStoredIndex {
     /** The entries whose index key equals the given one in every component, in the order of their map keys. */
     Stream<Map.Entry<K, V>> get(I indexKey);
 
+    /**
+     * The entries whose index key starts with the given components, in ascending order.
+     *
+     * @param prefix the first components of the index key, as for {@link StoredMap#withPrefix}
+     * @throws IllegalArgumentException if the prefix does not match the type of the index key
+     * @since 0.1.0
+     */
+    default Stream<Map.Entry<K, V>> withPrefix(Object prefix) {
+        return ((DefaultStoredIndex<I, K, V>) this).prefixStream(prefix, false);
+    }
+
+    /**
+     * The entries of {@link #withPrefix}, in descending order.
+     *
+     * @throws IllegalArgumentException if the prefix does not match the type of the index key
+     * @since 0.1.0
+     */
+    default Stream<Map.Entry<K, V>> descendingWithPrefix(Object prefix) {
+        return ((DefaultStoredIndex<I, K, V>) this).prefixStream(prefix, true);
+    }
+
     /** The entries with this index key or a greater one, in ascending order. */
     Stream<Map.Entry<K, V>> from(I indexKey);
 

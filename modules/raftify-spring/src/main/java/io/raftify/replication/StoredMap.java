@@ -60,6 +60,28 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
     }
 
     /**
+     * Returns a view of the entries whose key starts with the given components. Like a view from {@link #subMap}, it reads and
+     * changes this map, and throws {@link IllegalArgumentException} for a new key or a bound outside its range. It decodes no other entries.
+     *
+     * <pre>
+     * record LineId(long order, int position) {}
+     * record OfOrder(long order) {}
+     *
+     * lines.withPrefix(new OfOrder(7)).clear();
+     * </pre>
+     *
+     * <p>A primitive matches its wrapper. A null component matches only null, and a text matches only the whole text.
+     *
+     * @param prefix a record or immutable class with one or more components, which have the names, types and order of the key's first ones
+     * @throws IllegalArgumentException if the prefix does not match the key's type. In a plain unit test, and while its bean is being
+     *     created, a map learns that type from its keys. If it has never held one, a later use of the view throws instead.
+     * @since 0.1.0
+     */
+    default NavigableMap<K, V> withPrefix(Object prefix) {
+        return ((DefaultStoredMap<K, V>) this).prefixView(prefix);
+    }
+
+    /**
      * Declares an index. Call it while the bean is being created, and keep the result in a field that is not marked {@code
      * ReplicatedState}. The start fails unless each component of the record has the name and type of a component of this map's values,
      * or else of its keys. A component named {@code value} stands for a value that is not a record.

@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,15 +39,14 @@ class IndexesTests {
                     .toList();
         }
 
-        record ByBuyerAndTime(String buyer, @Nullable Instant placed) {}
+        record ByBuyerAndTime(String buyer, Instant placed) {}
 
         private final StoredIndex<ByBuyerAndTime, Long, Order> byTime = orders.index(ByBuyerAndTime.class);
 
         @ReplicatedQuery
         public List<Order> oldestFirst(String buyer) {
-            return byTime.from(new ByBuyerAndTime(buyer, null))
+            return byTime.withPrefix(new ByBuyer(buyer))
                     .map(Map.Entry::getValue)
-                    .takeWhile(order -> order.buyer().equals(buyer))
                     .limit(50)
                     .toList();
         }

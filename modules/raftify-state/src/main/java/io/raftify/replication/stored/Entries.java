@@ -25,6 +25,14 @@ interface Entries extends SortedRows {
     /** The class of the keys; null if it is unknown, because there has never been one. */
     @Nullable Class<?> keyClass();
 
+    /**
+     * The bytes with which the keys that have the prefix start.
+     *
+     * @param key gives the type of the keys, if there has never been one
+     * @throws IllegalArgumentException if the prefix does not match the type of the keys
+     */
+    byte[] encodePrefix(Object prefix, @Nullable Object key);
+
     @Nullable Row get(byte[] position);
 
     /** Returns the previous value. */

@@ -1,6 +1,7 @@
 package io.raftify.replication.stored;
 
 import io.raftify.replication.stored.index.IndexComponents;
+import io.raftify.replication.stored.keys.KeyPrefix;
 import io.raftify.replication.stored.keys.Keys;
 import io.raftify.replication.stored.keys.UnfitTypeException;
 import io.raftify.replication.types.SealedTypes;
@@ -31,12 +32,19 @@ final class HeapEntries implements Entries {
     private final NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<Class<?>, HeapIndex> indexes = new LinkedHashMap<>();
     private final Map<Class<?>, IllegalArgumentException> unfitIndexes = new HashMap<>();
-    private @Nullable Class<?> keyClass;
+    private @Nullable Object latestKey;
     private long version;
 
     @Override
     public @Nullable Class<?> keyClass() {
-        return keyClass;
+        return latestKey == null ? null : SealedTypes.classOf(latestKey);
+    }
+
+    @Override
+    public byte[] encodePrefix(Object prefix, @Nullable Object key) {
+        Object sample = latestKey != null ? latestKey : key;
+        // Without a sample the map is empty. No key starts with null, so an iterator of the view stays empty too.
+        return sample == null ? Keys.encodeComponent(null) : KeyPrefix.forKeysLike(prefix, sample);
     }
 
     @Override
@@ -46,7 +54,7 @@ final class HeapEntries implements Entries {
 
     @Override
     public @Nullable Object put(byte[] position, Object key, Object value) {
-        keyClass = SealedTypes.classOf(key);
+        latestKey = key;
         return change(position, new HeapRow(position, Keys.asDecoded(key), ValueCopies.of(value)));
     }
 

@@ -1,10 +1,12 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.stored.keys.KeyPrefix;
 import io.raftify.replication.stored.keys.Keys;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.springframework.core.ResolvableType;
 
 /**
  * Turns the lookups of an index into ranges of positions. An entry's position is its encoded index key, followed by its encoded map
@@ -13,9 +15,6 @@ import java.util.stream.StreamSupport;
  * @since 0.1.0
  */
 public class MapIndex<I, K, V> {
-
-    /** Sorts after the first byte of every map key. */
-    private static final byte[] LAST = {(byte) 0xff};
 
     private final RangeMap<K, V> map;
     private final Class<I> type;
@@ -27,8 +26,18 @@ public class MapIndex<I, K, V> {
     }
 
     public Stream<Map.Entry<K, V>> get(I indexKey) {
-        byte[] start = encode(indexKey);
-        return stream(Range.ALL.between(start, true, Keys.join(start, LAST), true));
+        return stream(Range.ALL.withPrefix(encode(indexKey)));
+    }
+
+    /**
+     * The entries whose index key starts with the components of the prefix.
+     *
+     * @since 0.1.0
+     */
+    public Stream<Map.Entry<K, V>> prefixStream(Object prefix, boolean descending) {
+        Objects.requireNonNull(prefix, "The prefix is null. Pass a record with null components.");
+        Range range = Range.ALL.withPrefix(KeyPrefix.forType(prefix, ResolvableType.forClass(type)));
+        return stream(descending ? range.reversed() : range);
     }
 
     public Stream<Map.Entry<K, V>> from(I indexKey) {
@@ -52,7 +61,7 @@ public class MapIndex<I, K, V> {
     }
 
     public Stream<Map.Entry<K, V>> descendingFrom(I indexKey) {
-        return stream(Range.ALL.reversed().from(Keys.join(encode(indexKey), LAST), true));
+        return stream(Range.ALL.reversed().from(Range.endOf(encode(indexKey)), true));
     }
 
     public Stream<Map.Entry<K, V>> before(I indexKey, K mapKey) {

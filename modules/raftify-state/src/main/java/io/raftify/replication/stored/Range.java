@@ -1,5 +1,6 @@
 package io.raftify.replication.stored;
 
+import io.raftify.replication.stored.keys.Keys;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,14 @@ record Range(
         boolean descending) {
 
     static final Range ALL = new Range(null, true, null, true, false);
+
+    /** Sorts after the first byte of every key and component. */
+    private static final byte[] LAST = {(byte) 0xff};
+
+    /** A bound that follows all positions that start with these whole components. */
+    static byte[] endOf(byte[] prefix) {
+        return Keys.join(prefix, LAST);
+    }
 
     boolean isAll() {
         return start == null && end == null;
@@ -41,6 +50,14 @@ record Range(
     /** The part of this range from the key on, wherever the key is. */
     Range from(byte[] key, boolean inclusive) {
         return startsAfter(key) ? this : new Range(key, inclusive, end, endInclusive, descending);
+    }
+
+    /** The part of this range whose positions start with these whole components. */
+    Range withPrefix(byte[] prefix) {
+        if (descending) {
+            return reversed().withPrefix(prefix).reversed();
+        }
+        return from(prefix, true).reversed().from(endOf(prefix), true).reversed();
     }
 
     Range tail(byte[] key, boolean inclusive) {

@@ -24,15 +24,19 @@ import org.jspecify.annotations.Nullable;
 public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> {
 
     private final AtomicReference<Entries> shared;
-    private final Range range;
+    private final Range bounds;
+
+    /** Narrows the bounds of a view that was created before the type of the keys was known. Each use checks and encodes it. */
+    private final @Nullable Object prefix;
 
     protected RangeMap() {
-        this(new AtomicReference<>(new HeapEntries()), Range.ALL);
+        this(new AtomicReference<>(new HeapEntries()), Range.ALL, null);
     }
 
-    private RangeMap(AtomicReference<Entries> shared, Range range) {
+    private RangeMap(AtomicReference<Entries> shared, Range bounds, @Nullable Object prefix) {
         this.shared = shared;
-        this.range = range;
+        this.bounds = bounds;
+        this.prefix = prefix;
     }
 
     /** Whether the object is a stored map, or any view or index of one. */
@@ -45,7 +49,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     }
 
     boolean canBind() {
-        return range.isAll() && !range.descending() && entries() instanceof HeapEntries;
+        return isWholeMap() && !bounds.descending() && entries() instanceof HeapEntries;
     }
 
     /** @throws UnfitMapException if an index does not match the map's types */
@@ -67,8 +71,33 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return Objects.requireNonNull(shared.get());
     }
 
+    /**
+     * A view of the whole map's entries whose key starts with the components of the prefix.
+     *
+     * @since 0.1.0
+     */
+    public NavigableMap<K, V> prefixView(Object prefix) {
+        Objects.requireNonNull(prefix, "The prefix is null. Pass a record with null components.");
+        return entries().keyClass() == null
+                ? new RangeMap<>(shared, Range.ALL, prefix)
+                : new RangeMap<>(shared, Range.ALL.withPrefix(entries().encodePrefix(prefix, null)), null);
+    }
+
+    private boolean isWholeMap() {
+        return prefix == null && bounds.isAll();
+    }
+
+    private Range range() {
+        return rangeFor(null);
+    }
+
+    /** The range against which a key is checked, which may be the first one that the map sees. */
+    private Range rangeFor(@Nullable Object key) {
+        return prefix == null ? bounds : bounds.withPrefix(entries().encodePrefix(prefix, key));
+    }
+
     <T> Cursor<T> cursor(Function<Entries.Row, T> mapper) {
-        return new Cursor<>(entries(), range, mapper);
+        return new Cursor<>(entries(), range(), mapper);
     }
 
     @SuppressWarnings("unchecked")
@@ -93,7 +122,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     /** Null if this view cannot hold the key. */
     private byte @Nullable [] position(@Nullable Object key) {
         byte[] position = key != null && isKey(key) ? Keys.encode(key) : null;
-        return position != null && range.contains(position) ? position : null;
+        return position != null && range().contains(position) ? position : null;
     }
 
     private Entries.@Nullable Row row(@Nullable Object key) {
@@ -117,7 +146,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
             throw new ClassCastException(
                     key.getClass().getName() + " is not the map's key type, " + keyClass.getName() + ".");
         }
-        range.checkBound(position, true);
+        rangeFor(key).checkBound(position, true);
         return (V) entries().put(position, key, value);
     }
 
@@ -164,7 +193,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public void clear() {
-        if (range.isAll()) {
+        if (isWholeMap()) {
             entries().clear();
         } else {
             cursor(Entries.Row::position).forEachRemaining(entries()::remove);
@@ -173,7 +202,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public int size() {
-        long size = range.isAll()
+        long size = isWholeMap()
                 ? entries().size()
                 : StreamSupport.stream(cursor(row -> row).spliterator(0, null), false)
                         .count();
@@ -182,7 +211,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public boolean isEmpty() {
-        return range.isAll() ? entries().size() == 0 : !cursor(row -> row).hasNext();
+        return isWholeMap() ? entries().size() == 0 : !cursor(row -> row).hasNext();
     }
 
     @Override
@@ -200,7 +229,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
                         || ConvertedValues.hasConverter(keyClass)
                 ? Keys.ORDER
                 : null;
-        return range.descending() ? Collections.reverseOrder(ascending) : ascending;
+        return bounds.descending() ? Collections.reverseOrder(ascending) : ascending;
     }
 
     @Override
@@ -245,12 +274,12 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public @Nullable Entry<K, V> firstEntry() {
-        return first(range, this::entry);
+        return first(range(), this::entry);
     }
 
     @Override
     public @Nullable Entry<K, V> lastEntry() {
-        return first(range.reversed(), this::entry);
+        return first(range().reversed(), this::entry);
     }
 
     @Override
@@ -265,22 +294,23 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public @Nullable Entry<K, V> pollFirstEntry() {
-        return first(range, this::take);
+        return first(range(), this::take);
     }
 
     @Override
     public @Nullable Entry<K, V> pollLastEntry() {
-        return first(range.reversed(), this::take);
+        return first(range().reversed(), this::take);
     }
 
     @Override
     public NavigableMap<K, V> descendingMap() {
-        return new RangeMap<>(shared, range.reversed());
+        return new RangeMap<>(shared, bounds.reversed(), prefix);
     }
 
     @Override
     public NavigableMap<K, V> subMap(K from, boolean fromInclusive, K to, boolean toInclusive) {
-        return new RangeMap<>(shared, range.between(Keys.encode(from), fromInclusive, Keys.encode(to), toInclusive));
+        return new RangeMap<>(
+                shared, rangeFor(from).between(Keys.encode(from), fromInclusive, Keys.encode(to), toInclusive), null);
     }
 
     @Override
@@ -290,7 +320,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public NavigableMap<K, V> headMap(K to, boolean inclusive) {
-        return new RangeMap<>(shared, range.head(Keys.encode(to), inclusive));
+        return new RangeMap<>(shared, rangeFor(to).head(Keys.encode(to), inclusive), null);
     }
 
     @Override
@@ -300,7 +330,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     @Override
     public NavigableMap<K, V> tailMap(K from, boolean inclusive) {
-        return new RangeMap<>(shared, range.tail(Keys.encode(from), inclusive));
+        return new RangeMap<>(shared, rangeFor(from).tail(Keys.encode(from), inclusive), null);
     }
 
     @Override
@@ -334,11 +364,11 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
     }
 
     private Range from(K key, boolean inclusive) {
-        return range.from(Keys.encode(key), inclusive);
+        return range().from(Keys.encode(key), inclusive);
     }
 
     private Range upTo(K key, boolean inclusive) {
-        return range.reversed().from(Keys.encode(key), inclusive);
+        return range().reversed().from(Keys.encode(key), inclusive);
     }
 
     private <T> @Nullable T first(Range within, Function<Entries.Row, T> mapper) {

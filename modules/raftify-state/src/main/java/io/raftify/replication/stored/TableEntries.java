@@ -3,6 +3,7 @@ package io.raftify.replication.stored;
 import io.raftify.node.StateTable;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.stored.index.IndexTable;
+import io.raftify.replication.stored.keys.KeyPrefix;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -83,6 +84,11 @@ final class TableEntries implements Entries {
     @Override
     public Class<?> keyClass() {
         return format.keys().raw();
+    }
+
+    @Override
+    public byte[] encodePrefix(Object prefix, @Nullable Object key) {
+        return KeyPrefix.forType(prefix, format.keyType());
     }
 
     @Override

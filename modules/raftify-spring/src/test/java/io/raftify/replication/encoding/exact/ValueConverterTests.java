@@ -103,6 +103,26 @@ class ValueConverterTests {
     }
 
     @Test
+    void convertedValueIsAComponentOfAPrefix() throws IOException {
+        String source = SHOP.replace("#UNIT", "10").replace("#MARK", "") + """
+                record Leg<T>(T span, int number) {}
+                public static class Legs {
+                    @ReplicatedState final StoredMap<Leg<Span>, Long> legs = StoredMap.create();
+                    @ReplicatedCommand("add") public String add(long millis) {
+                        legs.put(new Leg<>(new Span(millis), legs.size()), millis);
+                        return legs.withPrefix(new Trip(new Span(20))).values().toString();
+                    }
+                }
+                """;
+        new CompiledApp(directory, source, "Spans").run("Legs", member -> {
+            assertThat(member.call("add", 10L)).isEqualTo("[]");
+            assertThat(member.call("add", 20L)).isEqualTo("[20]");
+            assertThat(member.call("add", 30L)).isEqualTo("[20]");
+            assertThat(member.call("add", 20L)).isEqualTo("[20, 20]");
+        });
+    }
+
+    @Test
     void valueThatTheConverterChangesIsRejected() throws IOException {
         CompiledApp app = version("10", "");
         String reason = "Spans would restore another Span";
