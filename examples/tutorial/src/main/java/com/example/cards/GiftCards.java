@@ -76,6 +76,15 @@ class GiftCards {
         order.forEach(item -> issue(item.card(), item.amount()));
     }
 
+    @ReplicatedCommand(value = "cards.issue-valid", atomic = true)
+    public void issueValid(List<NewCard> order) {
+        issueAll(order.stream().filter(GiftCards::isValid).toList());
+    }
+
+    private static boolean isValid(NewCard item) {
+        return item.amount() > 0;
+    }
+
     @ReplicatedState
     private final StoredMap<String, Payment> payments = StoredMap.create();
 

@@ -37,8 +37,9 @@ public @interface Deterministic {
     Kind[] ignore() default {};
 
     /**
-     * The kinds of findings. A start lists them in this order, with the most dangerous first. Only a call that waits without a limit,
-     * or that hands work to another thread, comes before all of them.
+     * The kinds of findings. A start lists them in this order, with the most dangerous first. Two findings precede all kinds:
+     * a wait such as {@code queue.take()}, which can stop all members, and a call such as {@code executor.execute}, which often causes
+     * the other findings.
      *
      * @since 0.1.0
      */
@@ -74,6 +75,16 @@ public @interface Deterministic {
         /** A command uses floating-point functions whose result depends on the processor. */
         ARITHMETIC,
         /** A command takes an entity that other entities refer to, and may replace it. */
-        REFERENCES
+        REFERENCES,
+        /**
+         * A command calls an {@linkplain ReplicatedCommand#atomic() atomic} command, but is not atomic itself or catches the exception.
+         * Mark the calling method to suppress this.
+         *
+         * <p>A handler counts as a catch if any path leads from it to a return. The check does not see a catch inside the JDK, as in a
+         * stage of a {@code CompletableFuture}. It can also miss a catch around a lambda that a method has returned or stored.
+         *
+         * @since 0.1.0
+         */
+        ATOMIC
     }
 }

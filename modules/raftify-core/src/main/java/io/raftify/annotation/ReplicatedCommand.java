@@ -74,11 +74,15 @@ public @interface ReplicatedCommand {
      * another command is part of that one, whose declaration counts. It may be changed at any time: entries in the log keep what they
      * were proposed with. The property {@code raftify.proposal.atomic=true} makes every command atomic.
      *
+     * <p>Inside another command, this one keeps its changes unless the outer command is atomic and the exception leaves it. The start
+     * gives {@linkplain Deterministic.Kind#ATOMIC advice} about such calls.
+     *
      * <p>The member copies the command's own bean, the beans that the command uses through fields, and any bean that
      * declares a mutable type which the command can reach. If the command uses a mutable field that is not replicated,
      * the member also copies every {@code StreamedState}. It copies all beans if the command uses an
      * {@code ObjectProvider}, a lazy bean, Spring events, a proxy with other advice, reflection, a global variable of a
-     * mutable type, more than 256 mutable types, or a custom codec.
+     * mutable type, more than 256 mutable types, or a custom codec. It assumes that comparators, clocks, loggers, meters, static
+     * initializers and Java agents do not change the state.
      */
     boolean atomic() default false;
 }

@@ -3,6 +3,7 @@ package io.raftify.replication.analysis;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,24 @@ public interface Application {
      * A replicated bean of the application.
      *
      * @param target the object behind its proxies
+     * @param atomicity has an entry for each command and timer
      * @param state the fields that hold its replicated state
      */
-    record Bean(Class<?> type, Object target, Set<Method> commands, Set<Method> queries, Set<Field> state) {}
+    record Bean(Class<?> type, Object target, Map<Method, Atomicity> atomicity, Set<Method> queries, Set<Field> state) {
+
+        Set<Method> commands() {
+            return atomicity.keySet();
+        }
+    }
+
+    /** Whether a command is rolled back if it throws, and why. */
+    enum Atomicity {
+        NONE,
+        /** Only {@code raftify.proposal.atomic} makes it atomic. */
+        CONFIGURED,
+        /** It declares {@code atomic = true}. */
+        DECLARED
+    }
 
     List<Bean> replicatedBeans();
 

@@ -51,6 +51,7 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>A finding that is not direct, about a value that one class assigns to a field of another class, or about a Kotlin generator in a
  *       property.
  *   <li>A snapshot query reads a field that may be either a view or a copy of heap state.
+ *   <li>A command calls an atomic command, but is not atomic itself or catches the exception.
  * </ul>
  *
  * <p>A Kotlin default such as {@code created: Instant = Instant.now()} is no finding if the commands always pass that argument. If the
@@ -136,6 +137,7 @@ public final class ApplicationAnalysis {
                     .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
             addNestedCalls(commands, rules.inCommands(), rules.inputs());
             transientReads = new TransientReads(commands).find();
+            findings.addAll(NestedAtomicRule.check(commands));
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),

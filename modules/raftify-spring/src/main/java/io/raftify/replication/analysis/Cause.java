@@ -211,6 +211,17 @@ enum Cause {
             "reads a private property",
             "callers evaluate a default argument on the bean's proxy, where the property is null or zero.",
             "Use null as the default, and read the property in the function."),
+    NESTED_ATOMIC(
+            Kind.ATOMIC,
+            "calls an atomic command inside one that is not atomic",
+            "only the outer command can be rolled back, so the inner one keeps its changes if it throws.",
+            "Declare the outer command with atomic = true."),
+    CAUGHT_ATOMIC(
+            Kind.ATOMIC,
+            "calls an atomic command inside one that catches its exception",
+            "a rollback happens only if the exception leaves the outer command, so the inner one keeps its changes.",
+            "Let the exception leave an atomic outer command. To skip bad items, first check each item in a method that writes"
+                    + " nothing, or send one command for each item."),
     LEAK(
             Kind.LOCAL_CHANGE,
             "hands out 'this'",

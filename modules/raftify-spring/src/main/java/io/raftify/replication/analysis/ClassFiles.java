@@ -81,6 +81,11 @@ public final class ClassFiles implements AopInfrastructureBean {
         return value.insns.stream().map(sites::get).filter(Objects::nonNull);
     }
 
+    /** Null for a label, a line number or unreachable code. */
+    @Nullable Site siteOf(AbstractInsnNode instruction) {
+        return sites.get(instruction);
+    }
+
     /** Keeps the program of an inspected bean for the analysis of the whole application. */
     void add(Program program) {
         program.codes()

@@ -7,6 +7,7 @@ import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.AnnotationNode;
 import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.MethodNode;
+import io.raftify.asm.tree.TryCatchBlockNode;
 import io.raftify.asm.tree.analysis.Frame;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Classes;
@@ -118,6 +119,14 @@ final class Code {
             }
         }
         return true;
+    }
+
+    /** The exception handlers whose range contains the instruction. */
+    Stream<TryCatchBlockNode> handlersAround(AbstractInsnNode instruction) {
+        int index = method.instructions.indexOf(instruction);
+        return method.tryCatchBlocks.stream()
+                .filter(block -> method.instructions.indexOf(block.start) <= index
+                        && index < method.instructions.indexOf(block.end));
     }
 
     /** The objects that the method returns. */

@@ -1,6 +1,7 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.annotation.Deterministic;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,15 @@ public record Finding(Place place, Problem problem, Grade grade) {
     public String text() {
         return headline() + ": " + problem.why + (place.entry != null ? " It runs in " + place.entry + ". " : " ")
                 + problem.remedy;
+    }
+
+    /**
+     * What the finding is about. A start reports each subject once, however many beans run the code. It is a line and a cause, and for an
+     * atomic command also the pair of commands, because each outer command needs its own change.
+     */
+    public List<String> subject() {
+        String pair = problem.kind == Deterministic.Kind.ATOMIC ? problem.detail : "";
+        return List.of(place.line, place.method, problem.remedy, pair);
     }
 
     public boolean isDirect() {

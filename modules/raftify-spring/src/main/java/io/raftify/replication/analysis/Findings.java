@@ -63,6 +63,11 @@ final class Findings {
         }
     }
 
+    /** Gives advice about one of the commands that run the instruction. The caller has checked for {@code @Deterministic}. */
+    void advise(Cause cause, Site site, Signature command, String detail) {
+        found.add(new Finding(placeOf(site, command), cause.problem(detail), Finding.Grade.ADVICE));
+    }
+
     /** Gives advice if a command runs the call, and only {@code @Deterministic} on the constructor of a value hides that. */
     void adviseIfCreatedByCommand(Cause cause, Call call, String detail) {
         Signature command = commandTo(call, cause.kind()).orElse(null);

@@ -118,7 +118,7 @@ final class Reach {
                 }));
     }
 
-    private Stream<Node> successors(Node node) {
+    Stream<Node> successors(Node node) {
         return graph.successors(node).stream().filter(next -> !(next instanceof Body body && isUnlikely(node, body)));
     }
 
@@ -135,7 +135,7 @@ final class Reach {
                 && graph.successors(new Instance(body.owner())).contains(body);
     }
 
-    private List<Site> sitesOf(Node node) {
+    List<Site> sitesOf(Node node) {
         if (node instanceof CallGraph.Callback callback) {
             Code creator = code(callback.creator());
             return creator.sites().stream()
@@ -222,11 +222,14 @@ final class Reach {
 
     /** Everything that can lead to one of the sites. */
     Set<Node> leadingTo(Collection<Site> sites) {
-        return Walk.from(
-                sites.stream()
-                        .flatMap(site -> Stream.ofNullable(nodes.get(site.instruction())))
-                        .toList(),
-                node -> predecessors.getOrDefault(node, List.of()).stream());
+        return leadingToNodes(sites.stream()
+                .flatMap(site -> Stream.ofNullable(nodes.get(site.instruction())))
+                .toList());
+    }
+
+    /** The nodes, and everything that can lead to one of them. */
+    Set<Node> leadingToNodes(Collection<Node> targets) {
+        return Walk.from(targets, node -> predecessors.getOrDefault(node, List.of()).stream());
     }
 
     @Nullable Signature signature(Call call) {

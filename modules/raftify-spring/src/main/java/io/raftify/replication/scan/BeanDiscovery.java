@@ -140,7 +140,8 @@ public final class BeanDiscovery {
                     BeanCheck check =
                             new BeanCheck(checked, scan, codecs, state, beanFactory::resolveEmbeddedValue, rollback);
                     check.checkDefinition(name, beanFactory);
-                    scanned.put(checked, ContextObjects.describe(type, beanFactory.getBean(name), scan, files));
+                    scanned.put(
+                            checked, ContextObjects.describe(type, beanFactory.getBean(name), scan, rollback, files));
                     ReplicatedBean bean = check.check(beanFactory.getBean(name));
                     // The log acts on it, so it is destroyed after the member alone.
                     beanFactory.registerDependentBean(name, OtherContexts.REPLICATED_BEANS);

@@ -48,7 +48,7 @@ final class FindingsReport {
     private final DeterminismCheck level;
     private final Map<Class<?>, CheckedBean> beans = new LinkedHashMap<>();
 
-    /** A line is reported once for each cause, however many beans run it. */
+    /** The {@linkplain Finding#subject() subjects} that were reported. */
     private final Set<List<String>> seen = new HashSet<>();
 
     private final Set<List<Object>> explained = new HashSet<>();
@@ -112,10 +112,7 @@ final class FindingsReport {
 
     private List<Finding> unseen(Stream<Finding> findings) {
         return findings.sorted(ORDER.thenComparing(Finding::grade))
-                .filter(finding -> seen.add(List.of(
-                        finding.place().line(),
-                        finding.place().method(),
-                        finding.problem().remedy())))
+                .filter(finding -> seen.add(finding.subject()))
                 .toList();
     }
 
