@@ -13,11 +13,12 @@ returns numeric language plpgsql as $$
 declare
   new_total numeric;
 begin
+  update totals set total = total + amount where customer = buyer returning total into new_total;
+  insert into orders values (order_id, buyer, content);
+  -- The stock comes last, so that a bestseller is locked for the shortest time.
   for i in 1 .. cardinality(items) loop
     update stock set quantity = quantity - quantities[i] where item = items[i];
   end loop;
-  update totals set total = total + amount where customer = buyer returning total into new_total;
-  insert into orders values (order_id, buyer, content);
   return new_total;
 end
 $$;

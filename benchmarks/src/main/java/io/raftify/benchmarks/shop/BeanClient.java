@@ -36,7 +36,7 @@ final class BeanClient implements ShopClient {
         switch (job) {
             case SAVE -> drafts().save(order);
             case SAVE_IN_HEAP -> drafts().saveInHeap(MutableOrder.of(order));
-            case PLACE -> shop().place(order.id(), order);
+            case PLACE, BESTSELLER -> shop().place(order.id(), order);
             case CHECKOUT -> shop().checkout(order.id(), order, null);
             default -> throw new IllegalArgumentException("The bean has no command for " + job + ".");
         }

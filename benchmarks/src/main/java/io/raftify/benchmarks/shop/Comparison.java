@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /** Systems that are measured in the same rounds. All of them stay up, and one is under load at a time. */
@@ -25,8 +26,10 @@ final class Comparison {
 
     private record Ratio(Cell above, Cell below) {}
 
-    /** Lets the previous system finish its background work. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    /** A system counts as idle if it uses less processor time than this in a second. Heartbeats alone need about half of it. */
+    private static final Duration IDLE_CPU = Duration.ofMillis(300);
+
+    private static final int MAX_SECONDS_UNTIL_IDLE = 30;
 
     private final Settings settings;
     private final List<ShopSystem> systems = new ArrayList<>();
@@ -42,8 +45,24 @@ final class Comparison {
         for (Job job : system.jobs()) {
             Cell cell = new Cell(system.name(), job);
             Side.Load load = time -> system.run(job, time);
-            sides.put(cell, new Side(cell.label(), load.withCpu(system::cpu)));
+            sides.put(cell, new Side(cell.label(), time -> {
+                awaitIdle();
+                return load.withCpu(system::cpu).run(time);
+            }));
         }
+    }
+
+    /** Keeps the background work of one system, such as a vacuum, out of the next system's round. */
+    private void awaitIdle() throws InterruptedException {
+        for (int second = 0; second < MAX_SECONDS_UNTIL_IDLE; second++) {
+            Map<ShopSystem, Duration> limits = new LinkedHashMap<>();
+            systems.forEach(system -> limits.put(system, system.cpu().plus(IDLE_CPU)));
+            TimeUnit.SECONDS.sleep(1);
+            if (systems.stream().allMatch(system -> system.cpu().compareTo(limits.get(system)) < 0)) {
+                return;
+            }
+        }
+        System.out.println("A system is still busy without callers, so the next round may be too slow.");
     }
 
     /** Reports the ratio of two rates, if both are measured. */
@@ -58,7 +77,7 @@ final class Comparison {
                 system.start();
                 system.warmUp();
             }
-            Side.interleave(List.copyOf(sides.values()), settings, PAUSE);
+            Side.interleave(List.copyOf(sides.values()), settings, Duration.ZERO);
             for (ShopSystem system : systems) {
                 audit(system);
             }
@@ -89,6 +108,8 @@ final class Comparison {
         for (ShopSystem system : systems) {
             if (system instanceof BeanShop bean) {
                 addAllocations(table, bean);
+            } else if (system instanceof PostgresShop postgres) {
+                addPoolSizes(table, postgres);
             }
         }
         for (Ratio ratio : ratios) {
@@ -97,6 +118,12 @@ final class Comparison {
             if (above != null && below != null) {
                 table.add(above.label() + " ÷ " + below.label(), above.over(below, Measurement::throughput));
             }
+        }
+    }
+
+    private static void addPoolSizes(Results table, PostgresShop postgres) {
+        for (Job job : postgres.jobs()) {
+            table.add(new Cell(postgres.name(), job).label() + ", connections", String.valueOf(postgres.poolSize(job)));
         }
     }
 

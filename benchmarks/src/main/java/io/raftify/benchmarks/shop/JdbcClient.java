@@ -34,8 +34,9 @@ final class JdbcClient implements ShopClient {
         String json = JSON.writeValueAsString(order);
         switch (job) {
             case SAVE -> pool.call(connection -> save(connection, order, json));
-            case PLACE -> pool.inTransaction(connection -> placeByStatements(connection, order, json));
-            case PLACE_BY_FUNCTION -> pool.call(connection -> placeByFunction(connection, order, json));
+            case PLACE, BESTSELLER -> pool.inTransaction(connection -> placeByStatements(connection, order, json));
+            case PLACE_BY_FUNCTION, BESTSELLER_BY_FUNCTION ->
+                pool.call(connection -> placeByFunction(connection, order, json));
             default -> throw new IllegalArgumentException("PostgreSQL has no statement for " + job + ".");
         }
     }
@@ -55,13 +56,6 @@ final class JdbcClient implements ShopClient {
                 PreparedStatement raise = connection.prepareStatement(
                         "update totals set total = total + ? where customer = ? returning total");
                 PreparedStatement insert = connection.prepareStatement("insert into orders values (?, ?, ?::jsonb)")) {
-            for (Order.Line line : inLockOrder(order)) {
-                lower.setInt(1, line.quantity());
-                lower.setInt(2, line.item());
-                lower.addBatch();
-            }
-            lower.executeBatch();
-
             BigDecimal amount = order.amount();
             raise.setBigDecimal(1, amount);
             raise.setInt(2, order.customer());
@@ -71,6 +65,14 @@ final class JdbcClient implements ShopClient {
             insert.setInt(2, order.customer());
             insert.setString(3, json);
             insert.executeUpdate();
+
+            // The stock comes last, so that a bestseller is locked for the shortest time.
+            for (Order.Line line : inLockOrder(order)) {
+                lower.setInt(1, line.quantity());
+                lower.setInt(2, line.item());
+                lower.addBatch();
+            }
+            lower.executeBatch();
             return new Shop.Receipt(order.id(), amount, total);
         }
     }

@@ -9,6 +9,8 @@ enum Job {
     SAVE_IN_HEAP("Save of mutable classes in a heap map"),
     PLACE("Place"),
     PLACE_BY_FUNCTION("Place, as a stored function"),
+    BESTSELLER("Bestseller"),
+    BESTSELLER_BY_FUNCTION("Bestseller, as a stored function"),
     CHECKOUT("Checkout"),
     PAGE_HOT("Page of 100 hot customers"),
     PAGE_ALL("Page of all customers");
@@ -26,7 +28,11 @@ enum Job {
     }
 
     boolean places() {
-        return this == PLACE || this == PLACE_BY_FUNCTION || this == CHECKOUT;
+        return this == PLACE || this == PLACE_BY_FUNCTION || this == CHECKOUT || hasBestseller();
+    }
+
+    boolean hasBestseller() {
+        return this == BESTSELLER || this == BESTSELLER_BY_FUNCTION;
     }
 
     boolean reads() {

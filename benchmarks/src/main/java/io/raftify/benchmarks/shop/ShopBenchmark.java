@@ -18,6 +18,7 @@ import java.util.Locale;
  *   <li><b>Save</b> puts an order under its customer's number, and returns it. PostgreSQL upserts it as {@code jsonb}.
  *   <li><b>Place</b> is an atomic command with an idempotency key. It lowers five stocks, raises the customer's total, and inserts the
  *       order with an index by customer. PostgreSQL does that in a JDBC transaction, and in a stored function.
+ *   <li><b>Bestseller</b> is Place with the same item in every order. It runs together with Place.
  *   <li><b>Checkout</b> is Place with a timer, an event and an effect. It counts when its effect has run.
  *   <li><b>Page</b> is a linearizable query for 20 orders of one customer, by the index. PostgreSQL's caller parses their JSON.
  * </ul>
@@ -32,7 +33,7 @@ public final class ShopBenchmark {
     private static final String USAGE = """
             benchmarks/run-shop [options]
               --short            a smoke test with a tiny shop, frequent snapshots and one round; its figures mean nothing
-              --only A,B         any of place, checkout, save, page (all)
+              --only A,B         any of place (with Bestseller), checkout, save, page (all)
               --entries N        items, and customers (10000)
               --callers N        concurrent callers (64)
               --rounds N         measurements of each job, after the warm-up (3)
@@ -131,10 +132,10 @@ public final class ShopBenchmark {
     private Comparison placing() {
         Comparison comparison = new Comparison(settings);
         if (parts.contains("place")) {
-            comparison.add(new BeanShop(BEAN, null, settings, Job.PLACE));
+            comparison.add(new BeanShop(BEAN, null, settings, Job.PLACE, Job.BESTSELLER));
             Baseline.fromEnvironment()
                     .ifPresent(baseline -> comparison.add(new BeanShop(BASELINE, baseline, settings, Job.PLACE)));
-            addPostgres(comparison, Job.PLACE, Job.PLACE_BY_FUNCTION);
+            addPostgres(comparison, Job.PLACE, Job.PLACE_BY_FUNCTION, Job.BESTSELLER, Job.BESTSELLER_BY_FUNCTION);
         }
         if (parts.contains("checkout")) {
             comparison.add(new BeanShop(BEAN, null, settings, Job.CHECKOUT));
@@ -143,6 +144,9 @@ public final class ShopBenchmark {
         comparison.compare(place, new Cell(BASELINE, Job.PLACE));
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE));
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE_BY_FUNCTION));
+        Cell bestseller = new Cell(BEAN, Job.BESTSELLER);
+        comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER));
+        comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER_BY_FUNCTION));
         comparison.compare(new Cell(BEAN, Job.CHECKOUT), place);
         return comparison;
     }

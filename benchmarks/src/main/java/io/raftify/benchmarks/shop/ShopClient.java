@@ -35,7 +35,7 @@ interface ShopClient {
             int customer = job.nextReader(orders);
             Audit.requireFullPage(customer, page(customer));
         } else {
-            write(job, orders.next());
+            write(job, job.hasBestseller() ? orders.nextWithBestseller() : orders.next());
         }
     }
 
