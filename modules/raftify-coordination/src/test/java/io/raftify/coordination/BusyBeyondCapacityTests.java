@@ -111,6 +111,7 @@ class BusyBeyondCapacityTests {
     void callersThatGiveUpLeaveNoMoreCommandsThanMaxPending(RaftCluster cluster) {
         cluster.startOver(ApplicationVersion.current()
                 .withProperties("raftify.proposal.max-pending=200", "raftify.election.step-aside-after=80s"));
+        Workshop.appointLeader(cluster);
         RaftClusterNode leader = cluster.leader();
         Workshop caller = leader.bean(Workshop.class);
         caller.workWithin30Seconds(0, 0).join();

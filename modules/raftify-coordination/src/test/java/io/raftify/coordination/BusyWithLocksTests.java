@@ -35,7 +35,7 @@ class BusyWithLocksTests {
     @BeforeEach
     void prepare(RaftCluster cluster) {
         Workshop.queryEnds = new CompletableFuture<>();
-        TestApplication.awaitAdmission(cluster);
+        Workshop.appointLeader(cluster);
     }
 
     @AfterEach

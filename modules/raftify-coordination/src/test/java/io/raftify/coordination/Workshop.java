@@ -1,12 +1,19 @@
 package io.raftify.coordination;
 
+import static io.raftify.coordination.TestApplication.MINUTE;
+import static org.awaitility.Awaitility.await;
+
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.leadership.LeaderOnly;
 import io.raftify.leadership.Leadership;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
+import io.raftify.test.RaftCluster;
+import io.raftify.test.RaftClusterNode;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +57,17 @@ class Workshop {
     /** The ids by their position. The test kit would hash a list in the heap after every command. */
     @ReplicatedState
     private final StoredMap<Integer, Long> done = StoredMap.create();
+
+    /** A member that has just won an election hands over when a long query begins. One that was handed the leadership keeps it. */
+    static void appointLeader(RaftCluster cluster) {
+        RaftClusterNode successor = cluster.follower();
+        successor
+                .bean(RaftNode.class)
+                .change(ClusterChange.lead(successor.id()), MINUTE)
+                .join();
+        await().atMost(MINUTE).until(() -> cluster.leader().equals(successor));
+        TestApplication.awaitAdmission(cluster);
+    }
 
     @ReplicatedCommand("workshop.work")
     public CompletableFuture<Integer> work(long id, int millis) {
