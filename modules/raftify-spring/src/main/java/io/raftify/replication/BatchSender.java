@@ -7,6 +7,7 @@ import io.raftify.node.ProposalTooLargeException;
 import io.raftify.replication.BulkImport.Batch;
 import io.raftify.replication.BulkProgress.State;
 import io.raftify.replication.encoding.exact.ValueChecksum;
+import io.raftify.replication.encoding.exact.ValueChecksum.Sums;
 import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.stored.ValueSize;
 import java.time.Duration;
@@ -34,11 +35,9 @@ final class BatchSender<T> {
     private long offset;
 
     /** Of the sequence before the pending items, and after each of them. */
-    private final List<Long> checksums = new ArrayList<>(List.of(0L));
+    private final List<Sums> checksums = new ArrayList<>(List.of(Sums.ZERO));
 
-    /** The same as preview 4 computes them, for a job that it began. */
-    private final List<Long> formerChecksums = new ArrayList<>(List.of(0L));
-
+    /** Whether the job has the checksums of preview 4, which began it. */
     private boolean former;
 
     /** Adapts, because only the member knows the serialized size of a batch and its limit. */
@@ -68,7 +67,7 @@ final class BatchSender<T> {
                 continue;
             } catch (IllegalStateException rejected) {
                 if (former
-                        || checksums.equals(formerChecksums)
+                        || checksums.stream().allMatch(sums -> sums.former() == sums.exact())
                         || !String.valueOf(rejected.getMessage()).contains(BulkImport.OTHER_SOURCE)) {
                     throw withAdvice(rejected);
                 }
@@ -116,13 +115,14 @@ final class BatchSender<T> {
                 offset,
                 pending.subList(0, count),
                 last,
-                (former ? formerChecksums : checksums).subList(0, count + 1));
+                checksums.subList(0, count + 1).stream()
+                        .map(former ? Sums::former : Sums::exact)
+                        .toList());
     }
 
     private void read() {
         T item = source.next();
-        formerChecksums.add(ValueChecksum.append(formerChecksums.get(pending.size()), item));
-        checksums.add(ValueChecksum.appendExactly(checksums.get(pending.size()), item));
+        checksums.add(ValueChecksum.append(checksums.get(pending.size()), item));
         pending.add(item);
     }
 
@@ -142,7 +142,6 @@ final class BatchSender<T> {
     private void drop(int items) {
         pending.subList(0, items).clear();
         checksums.subList(0, items).clear();
-        formerChecksums.subList(0, items).clear();
         offset += items;
     }
 

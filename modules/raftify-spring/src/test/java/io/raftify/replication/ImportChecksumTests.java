@@ -46,7 +46,14 @@ class ImportChecksumTests {
         job.accept(new BulkImport.Batch<>("job", 0, List.of(), false), imported::add);
         job.accept(
                 new BulkImport.Batch<>(
-                        "job", 0, List.of(new Open()), false, List.of(0L, ValueChecksum.append(0, new Open()))),
+                        "job",
+                        0,
+                        List.of(new Open()),
+                        false,
+                        List.of(
+                                0L,
+                                ValueChecksum.append(ValueChecksum.Sums.ZERO, new Open())
+                                        .former())),
                 imported::add);
 
         send(new Open(), new Close());

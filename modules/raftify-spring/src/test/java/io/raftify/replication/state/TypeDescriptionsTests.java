@@ -174,7 +174,8 @@ class TypeDescriptionsTests {
                 name,
                 "checksums",
                 values.stream()
-                        .map(value -> Long.toHexString(ValueChecksum.append(1, value)))
+                        .map(value -> Long.toHexString(ValueChecksum.append(new ValueChecksum.Sums(1, 1), value)
+                                .former()))
                         .toList());
     }
 

@@ -5,6 +5,8 @@ import io.raftify.replication.types.SealedTypes;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,24 +53,75 @@ public final class ValueChecksum {
         }
     };
 
-    private final IdentityHashMap<Object, Long> done = new IdentityHashMap<>();
+    /** By class, because the JVM needs long to find that an object lacks an interface. */
+    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
+        @Override
+        protected Kind computeValue(Class<?> type) {
+            if (Map.class.isAssignableFrom(type)) {
+                return Kind.MAP;
+            } else if (Collection.class.isAssignableFrom(type)) {
+                return Set.class.isAssignableFrom(type) ? Kind.SET : Kind.LIST;
+            } else if (type.isArray()) {
+                return Kind.ARRAY;
+            }
+            return type.getName().startsWith("java.") ? Kind.JDK_VALUE : Kind.OBJECT;
+        }
+    };
+
+    private enum Kind {
+        MAP,
+        SET,
+        LIST,
+        ARRAY,
+        JDK_VALUE,
+        OBJECT
+    }
+
+    /**
+     * Both checksums of a value or a sequence.
+     *
+     * @param former as preview 4 computes it
+     * @param exact tells the subtypes of a sealed type apart, and does not depend on how a JDK prints numbers
+     * @since 0.1.0
+     */
+    public record Sums(long former, long exact) {
+
+        /** Of an empty sequence. */
+        public static final Sums ZERO = new Sums(0, 0);
+
+        private static Sums both(long checksum) {
+            return new Sums(checksum, checksum);
+        }
+
+        private Sums followedBy(Sums next) {
+            return new Sums(mix(former, next.former), mix(exact, next.exact));
+        }
+
+        private Sums plus(Sums other) {
+            return new Sums(former + other.former, exact + other.exact);
+        }
+    }
+
+    private final List<Object> path = new ArrayList<>();
+    private final boolean needsFormer;
+
+    /** Null in the first attempt, which ends at a cycle. Most values have none, and need no table. */
+    private @Nullable IdentityHashMap<Object, Sums> done;
+
     private boolean cyclic;
-    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private final boolean exact;
-
-    private ValueChecksum(boolean exact) {
-        this.exact = exact;
+    private ValueChecksum(boolean needsFormer) {
+        this.needsFormer = needsFormer;
     }
 
-    /** As {@link #append}, but it tells the subtypes of a sealed type apart, and does not depend on how a JDK prints numbers. */
+    /** As {@link #append}, for {@link Sums#exact} alone. */
     public static long appendExactly(long checksum, @Nullable Object value) {
-        return mix(checksum, new ValueChecksum(true).of(value));
+        return mix(checksum, new ValueChecksum(false).ofRoot(value).exact);
     }
 
-    /** The checksum of a sequence after one more value, as preview 4 computes it. */
-    public static long append(long checksum, @Nullable Object value) {
-        return mix(checksum, new ValueChecksum(false).of(value));
+    /** The checksums of a sequence after one more value. */
+    public static Sums append(Sums checksums, @Nullable Object value) {
+        return checksums.followedBy(new ValueChecksum(true).ofRoot(value));
     }
 
     /**
@@ -107,52 +160,81 @@ public final class ValueChecksum {
         return Long.hashCode(found.stream().mapToLong(each -> each).sum());
     }
 
-    private long of(@Nullable Object value) {
-        // Entities that refer to each other have exponentially many paths.
-        cyclic |= path.contains(value);
-        Long known = cyclic ? done.get(value) : null;
-        if (known != null) {
-            return known;
+    private Sums ofRoot(@Nullable Object value) {
+        Sums sums = of(value);
+        if (!cyclic) {
+            return sums;
         }
-        if (value == null || path.size() == MAX_DEPTH || !path.add(value)) {
-            return 0;
-        }
-        long checksum = ofContent(value);
-        String subtype = exact ? SUBTYPES.get(SealedTypes.classOf(value)) : "";
-        checksum = subtype.isEmpty() ? checksum : mix(/* checksum= */ ofText(subtype), /* next= */ checksum);
-        path.remove(value);
-        done.put(value, checksum);
-        return checksum;
+        cyclic = false;
+        done = new IdentityHashMap<>();
+        return of(value);
     }
 
-    private long ofContent(Object value) {
+    private Sums of(@Nullable Object value) {
+        boolean onPath = isOnPath(value);
+        cyclic |= onPath;
+        if (cyclic) {
+            // Entities that refer to each other have exponentially many paths.
+            Sums known = done == null ? Sums.ZERO : done.get(value);
+            if (known != null) {
+                return known;
+            }
+        }
+        if (value == null || path.size() == MAX_DEPTH || onPath) {
+            return Sums.ZERO;
+        }
+        path.add(value);
+        Sums sums = ofContent(value);
+        path.remove(path.size() - 1);
+        String subtype = SUBTYPES.get(SealedTypes.classOf(value));
+        if (!subtype.isEmpty()) {
+            sums = new Sums(sums.former, mix(ofText(subtype), sums.exact));
+        }
+        if (done != null) {
+            done.put(value, sums);
+        }
+        return sums;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isOnPath(@Nullable Object value) {
+        for (int i = 0; i < path.size(); i++) {
+            if (path.get(i) == value) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Sums ofContent(Object value) {
         if (value instanceof Enum<?> constant) {
-            return ofText(constant.name());
-        } else if (exact && (value instanceof Double || value instanceof Float)) {
-            return mix(1, Double.doubleToLongBits(((Number) value).doubleValue()));
-        } else if (exact && value instanceof OptionalDouble number && number.isPresent()) {
-            return of(number.getAsDouble());
+            return Sums.both(ofText(constant.name()));
+        } else if (value instanceof Double || value instanceof Float) {
+            return ofFloatingPoint(value, mix(1, Double.doubleToLongBits(((Number) value).doubleValue())));
+        } else if (value instanceof OptionalDouble number && number.isPresent()) {
+            return ofFloatingPoint(value, of(number.getAsDouble()).exact);
         } else if (ConvertedValues.isConverted(value)
                 && !(value instanceof Collection<?> || value instanceof Map<?, ?>)) {
             return of(ConvertedValues.toStored(value.getClass(), value));
         } else if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null));
-        } else if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .mapToLong(entry -> mix(of(entry.getKey()), of(entry.getValue())))
-                    .sum();
-        } else if (value instanceof Set<?> set) {
-            return set.stream().mapToLong(element -> mix(0, of(element))).sum();
-        } else if (value instanceof Collection<?> list) {
-            return inOrder(list.stream());
         } else if (value instanceof byte[] bytes) {
-            return ofText(new String(bytes, StandardCharsets.ISO_8859_1));
-        } else if (value.getClass().isArray()) {
-            return inOrder(Stream.of(ObjectUtils.toObjectArray(value)));
+            return Sums.both(ofText(new String(bytes, StandardCharsets.ISO_8859_1)));
         }
-        return value.getClass().getName().startsWith("java.")
-                ? ofText(value instanceof Date date ? Long.toString(millisOf(date)) : value.toString())
-                : inOrder(FIELDS.get(value.getClass()).stream().map(field -> ReflectionUtils.getField(field, value)));
+        return switch (KINDS.get(value.getClass())) {
+            case MAP -> ofMap((Map<?, ?>) value);
+            case SET -> ofSet((Set<?>) value);
+            case LIST -> inOrder((Collection<?>) value);
+            case ARRAY -> inOrder(Arrays.asList(ObjectUtils.toObjectArray(value)));
+            case JDK_VALUE ->
+                Sums.both(ofText(value instanceof Date date ? Long.toString(millisOf(date)) : value.toString()));
+            case OBJECT -> ofFields(value);
+        };
+    }
+
+    /** Printing such a number is slow, and only the former checksum needs it. */
+    private Sums ofFloatingPoint(Object number, long exact) {
+        return new Sums(needsFormer ? ofText(number.toString()) : 0, exact);
     }
 
     /** Its text depends on the time zone. */
@@ -161,12 +243,44 @@ public final class ValueChecksum {
         return date.getTime();
     }
 
-    private long inOrder(Stream<?> values) {
-        return values.mapToLong(this::of).reduce(1, ValueChecksum::mix);
+    private Sums ofMap(Map<?, ?> map) {
+        Sums sums = Sums.ZERO;
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            sums = sums.plus(of(entry.getKey()).followedBy(of(entry.getValue())));
+        }
+        return sums;
+    }
+
+    private Sums ofSet(Set<?> set) {
+        Sums sums = Sums.ZERO;
+        for (Object element : set) {
+            sums = sums.plus(Sums.ZERO.followedBy(of(element)));
+        }
+        return sums;
+    }
+
+    private Sums inOrder(Collection<?> elements) {
+        Sums sums = Sums.both(1);
+        for (Object element : elements) {
+            sums = sums.followedBy(of(element));
+        }
+        return sums;
+    }
+
+    private Sums ofFields(Object object) {
+        Sums sums = Sums.both(1);
+        for (Field field : FIELDS.get(object.getClass())) {
+            sums = sums.followedBy(of(ReflectionUtils.getField(field, object)));
+        }
+        return sums;
     }
 
     private static long ofText(String text) {
-        return text.chars().asLongStream().reduce(1, ValueChecksum::mix);
+        long checksum = 1;
+        for (int i = 0; i < text.length(); i++) {
+            checksum = mix(checksum, text.charAt(i));
+        }
+        return checksum;
     }
 
     private static long mix(long checksum, long next) {
