@@ -20,9 +20,12 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows each path through a constructor that can return, and tracks which argument each value is. A path that can only throw does not
@@ -53,11 +56,12 @@ final class ConstructorPaths {
         OTHER
     }
 
-    /** A value on the stack or in a variable. Only an argument has a parameter. */
-    private record Symbol(Origin origin, int parameter) {
-        static final Symbol THIS = new Symbol(Origin.THIS, -1);
-        static final Symbol SCALAR = new Symbol(Origin.SCALAR, -1);
-        static final Symbol OTHER = new Symbol(Origin.OTHER, -1);
+    /** A value on the stack or in a variable. Only an argument has a parameter, and only its copy has the call that made it. */
+    private record Symbol(
+            Origin origin, int parameter, @Nullable MethodInsnNode copiedBy) {
+        static final Symbol THIS = new Symbol(Origin.THIS, -1, null);
+        static final Symbol SCALAR = new Symbol(Origin.SCALAR, -1, null);
+        static final Symbol OTHER = new Symbol(Origin.OTHER, -1, null);
     }
 
     /** The state on one path. The set has the parameters whose fields hold their arguments. */
@@ -83,6 +87,11 @@ final class ConstructorPaths {
     private final int nesting;
     private final BitSet canReturn;
     private final List<Condition> conditions;
+    private final Set<Symbol> assigned = new HashSet<>();
+
+    /** The copies whose size the constructor asks for. */
+    private final Set<Symbol> measured = new HashSet<>();
+
     private int steps;
 
     private ConstructorPaths(Class<?> user, MethodNode constructor, List<Field> fields, Tests allowed, int nesting) {
@@ -130,10 +139,16 @@ final class ConstructorPaths {
         Map<Integer, Symbol> variables = new HashMap<>(Map.of(0, Symbol.THIS));
         int slot = 1;
         for (int parameter = 0; parameter < fields.size(); parameter++) {
-            variables.put(slot, new Symbol(Origin.ARGUMENT, parameter));
+            variables.put(slot, new Symbol(Origin.ARGUMENT, parameter, null));
             slot += Type.getType(fields.get(parameter).getType()).getSize();
         }
         follow(0, new Path(new ArrayDeque<>(), variables, new BitSet()));
+        for (Symbol copy : measured) {
+            // The argument can change at any time, so only this copy certainly has the size that was tested.
+            require(assigned.stream()
+                    .filter(value -> value.parameter == copy.parameter)
+                    .allMatch(copy::equals));
+        }
         return List.copyOf(conditions);
     }
 
@@ -242,6 +257,7 @@ final class ConstructorPaths {
                 // An instruction can name an inherited field by any class that has it.
                 require(Instructions.assigns(field, fields.get(parameter)));
                 path.kept.set(parameter, value.parameter == parameter);
+                assigned.add(value);
             }
         }
     }
@@ -290,7 +306,7 @@ final class ConstructorPaths {
             Symbol collection = operands.get(0);
             assumeNotNull(collection);
             require(call.owner.equals(Type.getInternalName(typeOf(collection))));
-            return collection;
+            return new Symbol(Origin.ARGUMENT, collection.parameter, call);
         }
         if (allowed == Tests.FOR_NULL) {
             require(HarmlessCalls.givesFirstValue(call));
@@ -299,6 +315,9 @@ final class ConstructorPaths {
         if (HarmlessCalls.asksWhetherEmpty(call)) {
             require(operands.get(0).origin == Origin.ARGUMENT);
             conditions.set(operands.get(0).parameter, Condition.IMMUTABLE_AND_NOT_EMPTY);
+        } else if (HarmlessCalls.asksForSizeOfList(call)) {
+            require(operands.get(0).copiedBy != null);
+            measured.add(operands.get(0));
         } else {
             require(HarmlessCalls.testsByValue(call) && operands.stream().allMatch(this::isScalar));
         }

@@ -59,6 +59,10 @@ final class HarmlessCalls {
         return isAmong(IS_EMPTY, call);
     }
 
+    static boolean asksForSizeOfList(MethodInsnNode call) {
+        return call.owner.equals("java/util/List") && call.name.equals("size");
+    }
+
     /** Whether the method behaves in the same way for equal scalars. */
     static boolean testsByValue(MethodInsnNode call) {
         return isAmong(TEST_BY_VALUE, call);

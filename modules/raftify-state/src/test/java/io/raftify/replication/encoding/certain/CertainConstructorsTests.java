@@ -53,6 +53,31 @@ class CertainConstructorsTests {
         }
     }
 
+    record SizeOfCopy(List<String> tags) {
+        SizeOfCopy {
+            tags = List.copyOf(tags);
+            if (tags.size() > 1) {
+                throw new IllegalArgumentException();
+            }
+        }
+    }
+
+    record SizeOfArgument(List<String> tags) {
+        SizeOfArgument {
+            if (tags.size() > 1) {
+                throw new IllegalArgumentException();
+            }
+        }
+    }
+
+    record SizeOfDiscardedCopy(List<String> tags) {
+        SizeOfDiscardedCopy {
+            if (List.copyOf(tags).size() > 1) {
+                throw new IllegalArgumentException();
+            }
+        }
+    }
+
     record Defaulted(@Nullable List<String> tags, @Nullable String name) {
         Defaulted {
             tags = tags == null ? List.of() : List.copyOf(tags);
@@ -208,6 +233,17 @@ class CertainConstructorsTests {
 
         assertThat(isCertain(new NotEmpty(List.of("a")))).isTrue();
         assertThat(isCertain(value)).isFalse();
+    }
+
+    @Test
+    void recordMayTestOnlyTheSizeOfTheCopyThatItKeeps() {
+        List<String> tags = new ArrayList<>(List.of("a"));
+        SizeOfCopy copied = new SizeOfCopy(tags);
+        List<Object> grown = List.of(new SizeOfArgument(tags), new SizeOfDiscardedCopy(tags));
+        tags.add("b");
+
+        assertThat(isCertain(copied)).isTrue();
+        assertThat(grown).noneMatch(RoundTrips::isCertain);
     }
 
     @Test
