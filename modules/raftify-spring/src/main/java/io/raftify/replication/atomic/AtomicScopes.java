@@ -2,6 +2,7 @@ package io.raftify.replication.atomic;
 
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.BulkImport;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ public final class AtomicScopes {
 
     private final Map<String, ApplicationState> libraries = new HashMap<>();
     private final Footprint marked;
+    private final Set<Class<?>> flatClasses;
     private final Map<String, Scope> byCommand = new ConcurrentHashMap<>();
     private final Map<RollbackScope, RollbackCopy> copies = new HashMap<>();
     private final Scope everything;
@@ -61,8 +64,14 @@ public final class AtomicScopes {
                         .anyMatch(ReplicatedMethod::atomic)
                 ? BeanFootprint.ofAll(beans, false)
                 : new Footprint();
+        this.flatClasses =
+                marked.types().contains(BulkImport.class) && !BeanFootprint.otherStateCanReach(BulkImport.class, beans)
+                        ? Set.of(BulkImport.class)
+                        : Set.of();
         this.everything = new Scope(
-                RollbackScope.getDefaultInstance(), new RollbackCopy(state, name -> true, marked::isFixed), List.of());
+                RollbackScope.getDefaultInstance(),
+                new RollbackCopy(state, name -> true, marked::isFixed, flatClasses),
+                List.of());
         if (beans.stream().filter(BeanFootprint::isReachable).count() > 1) {
             List<String> wide = new ArrayList<>();
             for (ReplicatedBean bean : beans) {
@@ -104,7 +113,7 @@ public final class AtomicScopes {
     }
 
     private RollbackCopy copyOf(RollbackScope scope) {
-        return new RollbackCopy(state, scope.getBeansList()::contains, marked::isFixed);
+        return new RollbackCopy(state, scope.getBeansList()::contains, marked::isFixed, flatClasses);
     }
 
     private Scope scopeOf(ReplicatedMethod method, CommandEnvelopeOrBuilder envelope) {

@@ -41,6 +41,21 @@ public record BeanFootprint(
         return all;
     }
 
+    /** Whether the application's state can refer to an object of a final class, other than by a replicated field of that type. */
+    static boolean otherStateCanReach(Class<?> type, Collection<ReplicatedBean> beans) {
+        Footprint others = new Footprint(MAX_TYPES_OF_ALL);
+        for (ReplicatedBean bean : beans) {
+            if (isReachable(bean) && !ReplicatedBean.isLibrary(bean.type())) {
+                BeanFootprint footprint = new BeanFootprint(bean, others, others, new LinkedHashMap<>());
+                ReflectionUtils.doWithFields(
+                        bean.type(),
+                        footprint::add,
+                        field -> !field.isSynthetic() && !(isMarked(field) && field.getType() == type));
+            }
+        }
+        return others.isOpen() || others.types().contains(type);
+    }
+
     /** False for the timer table, which has no queries, and which commands cannot change while they run. */
     static boolean isReachable(ReplicatedBean bean) {
         return bean.state().streamed() == null || !bean.state().streamed().isBounded();

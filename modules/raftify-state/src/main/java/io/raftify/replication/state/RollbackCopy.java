@@ -4,8 +4,11 @@ import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ValueType;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the heap state of some beans before an atomic command. Immutable values are kept by reference, also inside a final
- * container; only the remaining fields and streamed state are serialized.
+ * container or a flat object; only the remaining fields and streamed state are serialized.
  */
 @NullMarked
 public final class RollbackCopy {
@@ -22,10 +25,17 @@ public final class RollbackCopy {
 
     private final List<StateField> values = new ArrayList<>();
     private final List<FlatField> containers = new ArrayList<>();
+    private final Map<StateField, FlatObject> objects = new LinkedHashMap<>();
     private final @Nullable StateImage rest;
 
-    /** @param fixed whether a container is a plain one of the JDK to which only final fields can refer */
-    public RollbackCopy(ApplicationState state, Predicate<String> beanNames, Predicate<Object> fixed) {
+    /**
+     * Decides how each field is copied.
+     *
+     * @param fixed whether a container is a plain one of the JDK to which only final fields can refer
+     * @param flatClasses the classes of {@linkplain FlatObject flat objects} to which only the beans' own fields can refer
+     */
+    public RollbackCopy(
+            ApplicationState state, Predicate<String> beanNames, Predicate<Object> fixed, Set<Class<?>> flatClasses) {
         List<BeanState> serialized = new ArrayList<>();
         for (BeanState bean : state.inHeap().beans()) {
             if (!beanNames.test(bean.name())) {
@@ -36,6 +46,9 @@ public final class RollbackCopy {
                 Object container = field.first();
                 if (ValueType.of(field.type()).isImmutable()) {
                     values.add(field);
+                } else if (flatClasses.contains(field.model().raw())) {
+                    values.add(field);
+                    objects.put(field, new FlatObject(field.model().raw()));
                 } else if (container != null && fixed.test(container) && isFlat(field, container)) {
                     containers.add(new FlatField(field, container));
                 } else {
@@ -70,7 +83,10 @@ public final class RollbackCopy {
         values.forEach(field -> savedValues.add(field.get()));
         List<@Nullable Object[]> savedContents = new ArrayList<>(containers.size());
         containers.forEach(flat -> savedContents.add(Contents.of(flat.container())));
+        List<FlatObject.SavedField> savedFields = new ArrayList<>();
+        objects.forEach((field, flat) -> flat.save(field.get(), savedFields));
         return () -> {
+            savedFields.forEach(FlatObject.SavedField::restore);
             for (int i = 0; i < values.size(); i++) {
                 values.get(i).put(savedValues.get(i));
             }
@@ -83,7 +99,7 @@ public final class RollbackCopy {
         };
     }
 
-    /** The largest part of the copy that was just taken; empty if that had only immutable fields. It runs no code of the application. */
+    /** The largest part of the copy that was just taken; empty if that had only immutable fields and flat objects. It runs no code of the application. */
     public Optional<CopiedPart> largestPart() {
         return Stream.concat(
                         containers.stream().map(flat -> CopiedPart.of(flat.field(), Contents.size(flat.container()))),
