@@ -43,11 +43,6 @@ final class Keys {
         return table;
     }
 
-    /** Abbreviates a key for comparisons within its table. */
-    static long abbreviate(byte[] key) {
-        return abbreviate(key, 1 + key[0]);
-    }
-
     /**
      * Eight bytes of a key, padded with zeros. If two keys are equal before that offset and their abbreviations differ, those have the
      * order of the keys, as unsigned numbers.

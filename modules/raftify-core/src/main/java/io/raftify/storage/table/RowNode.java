@@ -21,11 +21,14 @@ final class RowNode {
     private final Object owner;
     private final byte[][] keys = new byte[CAPACITY][];
 
-    /** They decide most comparisons, which saves a cache miss for each key. See {@link Keys#abbreviate}. */
+    /** The eight bytes of each key that follow the {@link #common} ones. They decide most comparisons, which saves a cache miss for each key. */
     private final long[] abbreviations = new long[CAPACITY];
 
     private final Object[] items = new Object[CAPACITY];
     private int size;
+
+    /** All keys of this node begin with so many equal bytes. The first components of neighboring record keys are usually equal. */
+    private int common;
 
     private RowNode(Object owner) {
         this.owner = owner;
@@ -34,7 +37,7 @@ final class RowNode {
     /** A branch with one child. */
     static RowNode above(RowNode child, Object owner) {
         RowNode branch = new RowNode(owner);
-        branch.insert(0, child.keys[0], child.abbreviations[0], child);
+        branch.insert(0, child.keys[0], child);
         return branch;
     }
 
@@ -45,7 +48,9 @@ final class RowNode {
             return this;
         }
         RowNode copy = new RowNode(wanted);
-        copy.append(this, 0);
+        copy.copy(this, 0, 0, size);
+        copy.size = size;
+        copy.common = common;
         return copy;
     }
 
@@ -81,30 +86,22 @@ final class RowNode {
     }
 
     /** The slot of a key in a leaf. If the key is absent, the complement of the slot where it belongs. */
-    int find(byte[] key, long abbreviation) {
-        return search(0, key, abbreviation);
+    int find(byte[] key) {
+        return search(0, key);
     }
 
     /** The slot of the child that covers a key. */
-    int childFor(byte[] key, long abbreviation) {
-        return floor(search(1, key, abbreviation));
-    }
-
-    /** Like {@link #find}, for a key that may belong to another table. */
-    int findAnyKey(byte[] key) {
-        return Arrays.binarySearch(keys, 0, size, key, Keys.ORDER);
-    }
-
-    /** Like {@link #childFor}, for a key that may belong to another table. */
-    int childForAnyKey(byte[] key) {
-        return floor(Arrays.binarySearch(keys, 1, size, key, Keys.ORDER));
-    }
-
-    private static int floor(int found) {
+    int childFor(byte[] key) {
+        int found = search(1, key);
         return found >= 0 ? found : ~found - 1;
     }
 
-    private int search(int from, byte[] key, long abbreviation) {
+    private int search(int from, byte[] key) {
+        int side = size == 0 ? 0 : compareWithCommon(key);
+        if (side != 0) {
+            return side < 0 ? ~from : ~size;
+        }
+        long abbreviation = Keys.abbreviate(key, common);
         int low = from;
         int high = size - 1;
         while (low <= high) {
@@ -124,6 +121,11 @@ final class RowNode {
         return ~low;
     }
 
+    /** Zero if the key begins with the common bytes. Otherwise it is below or above all keys. Only if the node is not empty. */
+    private int compareWithCommon(byte[] key) {
+        return Arrays.compareUnsigned(key, 0, Math.min(key.length, common), keys[0], 0, common);
+    }
+
     /** Returns the previous value. */
     byte[] replace(int slot, byte[] value) {
         byte[] before = value(slot);
@@ -132,12 +134,35 @@ final class RowNode {
     }
 
     /** Only if the node is not full. */
-    void insert(int slot, byte[] key, long abbreviation, Object item) {
+    void insert(int slot, byte[] key, Object item) {
         copy(this, slot, slot + 1, size - slot);
-        keys[slot] = key;
-        abbreviations[slot] = abbreviation;
         items[slot] = item;
         size++;
+        setKey(slot, key);
+    }
+
+    private void setKey(int slot, byte[] key) {
+        boolean keepsCommon = size > 1 && compareWithCommon(key) == 0;
+        keys[slot] = key;
+        if (keepsCommon) {
+            abbreviations[slot] = Keys.abbreviate(key, common);
+        } else {
+            abbreviateAll();
+        }
+    }
+
+    /** It compares every key, because the first one of a branch can be out of order. */
+    private void abbreviateAll() {
+        common = keys[0].length;
+        for (int slot = 1; slot < size; slot++) {
+            int difference = Arrays.mismatch(keys[0], keys[slot]);
+            if (difference >= 0) {
+                common = Math.min(common, difference);
+            }
+        }
+        for (int slot = 0; slot < size; slot++) {
+            abbreviations[slot] = Keys.abbreviate(keys[slot], common);
+        }
     }
 
     void remove(int slot) {
@@ -151,7 +176,8 @@ final class RowNode {
         RowNode upper = new RowNode(owner);
         upper.append(lower, lower.size / 2);
         lower.truncate(lower.size / 2);
-        insert(slot + 1, upper.keys[0], upper.abbreviations[0], upper);
+        lower.abbreviateAll();
+        insert(slot + 1, upper.keys[0], upper);
     }
 
     /** Joins a child with a neighbor if both fit one node, and otherwise gives it one item of that neighbor. */
@@ -169,12 +195,11 @@ final class RowNode {
         } else {
             upper.move(0, lower, lower.size);
         }
-        keys[upperSlot] = upper.keys[0];
-        abbreviations[upperSlot] = upper.abbreviations[0];
+        setKey(upperSlot, upper.keys[0]);
     }
 
     private void move(int slot, RowNode target, int targetSlot) {
-        target.insert(targetSlot, keys[slot], abbreviations[slot], items[slot]);
+        target.insert(targetSlot, keys[slot], items[slot]);
         remove(slot);
     }
 
@@ -182,6 +207,7 @@ final class RowNode {
         int count = source.size - from;
         copy(source, from, size, count);
         size += count;
+        abbreviateAll();
     }
 
     private void copy(RowNode source, int from, int to, int count) {

@@ -38,12 +38,11 @@ final class RowTree {
     }
 
     byte @Nullable [] get(byte[] key) {
-        long abbreviation = Keys.abbreviate(key);
         RowNode node = root;
         for (int level = height; level > 0; level--) {
-            node = node.child(node.childFor(key, abbreviation));
+            node = node.child(node.childFor(key));
         }
-        int slot = node.find(key, abbreviation);
+        int slot = node.find(key);
         return slot < 0 ? null : node.value(slot);
     }
 
@@ -53,22 +52,21 @@ final class RowTree {
             root = RowNode.above(root, owner);
             height++;
         }
-        long abbreviation = Keys.abbreviate(key);
         root = root.ownedBy(owner);
         RowNode node = root;
         for (int level = height; level > 0; level--) {
-            int slot = node.childFor(key, abbreviation);
+            int slot = node.childFor(key);
             if (node.child(slot).isFull()) {
                 node.splitChild(slot);
-                slot = node.childFor(key, abbreviation);
+                slot = node.childFor(key);
             }
             node = node.ownChild(slot);
         }
-        int slot = node.find(key, abbreviation);
+        int slot = node.find(key);
         if (slot >= 0) {
             return node.replace(slot, value);
         }
-        node.insert(~slot, key, abbreviation, value);
+        node.insert(~slot, key, value);
         size++;
         return null;
     }
@@ -79,18 +77,17 @@ final class RowTree {
         if (before == null) {
             return null;
         }
-        long abbreviation = Keys.abbreviate(key);
         root = root.ownedBy(owner);
         RowNode node = root;
         for (int level = height; level > 0; level--) {
-            int slot = node.childFor(key, abbreviation);
+            int slot = node.childFor(key);
             if (node.child(slot).isSparse()) {
                 node.refillChild(slot);
-                slot = node.childFor(key, abbreviation);
+                slot = node.childFor(key);
             }
             node = node.ownChild(slot);
         }
-        node.remove(node.find(key, abbreviation));
+        node.remove(node.find(key));
         size--;
         if (height > 0 && root.size() == 1) {
             root = root.child(0);
@@ -131,10 +128,10 @@ final class RowTree {
             this.step = descending ? -1 : 1;
             Arrays.fill(path, root);
             for (int level = height; level > 0; level--) {
-                slots[level] = path[level].childForAnyKey(start);
+                slots[level] = path[level].childFor(start);
                 path[level - 1] = path[level].child(slots[level]);
             }
-            int slot = path[0].findAnyKey(start);
+            int slot = path[0].find(start);
             slots[0] = slot >= 0 ? slot : descending ? ~slot - 1 : ~slot;
         }
 

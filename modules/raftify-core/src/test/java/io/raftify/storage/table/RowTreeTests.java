@@ -28,7 +28,9 @@ class RowTreeTests {
         DESCENDING,
         RANDOM,
         /** Keys of 1 to 12 bytes with many zeros, whose abbreviations are often equal. */
-        SIMILAR
+        SIMILAR,
+        /** Keys of a record with four numbers, of which neighbors share the first ones. */
+        COMPOSITE
     }
 
     private record Compared(RowTree tree, NavigableMap<byte[], byte[]> model) {
@@ -128,8 +130,18 @@ class RowTreeTests {
             case DESCENDING -> bytesOf(--keys);
             case RANDOM -> bytesOf(random.nextLong());
             case SIMILAR -> similarKey();
+            case COMPOSITE -> compositeKey();
         };
         return Keys.join(Keys.prefix(TABLE), key);
+    }
+
+    private byte[] compositeKey() {
+        return ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(random.nextInt(-1, 2))
+                .putLong(random.nextInt(5))
+                .putLong(random.nextInt(500))
+                .putLong(random.nextInt(50))
+                .array();
     }
 
     private byte[] similarKey() {
