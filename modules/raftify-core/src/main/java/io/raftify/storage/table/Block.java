@@ -3,11 +3,8 @@ package io.raftify.storage.table;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -169,6 +166,10 @@ final class Block {
 
     /** The same block, which finds its rows by a binary search. That pays only if it is searched repeatedly. */
     Block indexed() {
+        return new Block(bytes, borrowed, findOffsets());
+    }
+
+    private int[] findOffsets() {
         int end = end();
         int rows = 0;
         for (int at = start(); at < end; at = Row.after(bytes, at)) {
@@ -179,7 +180,7 @@ final class Block {
         for (int row = 0; row < rows; row++) {
             found[row + 1] = Row.after(bytes, found[row]);
         }
-        return new Block(bytes, borrowed, found);
+        return found;
     }
 
     /** The size of its arrays. */
@@ -239,7 +240,7 @@ final class Block {
         return skip(key, at) == at ? null : Row.valueAt(bytes, at);
     }
 
-    /** As {@link #rows} in ascending order, but decodes only the rows that are read. */
+    /** The rows from a key upwards, inclusive. It decodes only the rows that are read. */
     Iterator<Row> ascending(byte[] from) {
         return new Iterator<>() {
             private int at = seek(from);
@@ -258,17 +259,21 @@ final class Block {
         };
     }
 
-    /** The rows from a key onwards, inclusive. */
-    List<Row> rows(byte[] from, boolean descending) {
-        int found = seek(from);
-        int end = descending ? skip(from, found) : end();
-        List<Row> rows = new ArrayList<>();
-        for (int at = descending ? start() : found; at < end; at = Row.after(bytes, at)) {
-            rows.add(Row.decode(bytes, at));
-        }
-        if (descending) {
-            Collections.reverse(rows);
-        }
-        return rows;
+    /** As {@link #ascending}, from a key downwards. */
+    Iterator<Row> descending(byte[] from) {
+        int[] starts = offsets != null ? offsets : findOffsets();
+        return new Iterator<>() {
+            private int remaining = Arrays.binarySearch(starts, skip(from, seek(from)));
+
+            @Override
+            public boolean hasNext() {
+                return remaining > 0;
+            }
+
+            @Override
+            public Row next() {
+                return Row.decode(bytes, starts[--remaining]);
+            }
+        };
     }
 }

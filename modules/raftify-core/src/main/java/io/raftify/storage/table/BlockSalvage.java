@@ -293,7 +293,7 @@ final class BlockSalvage {
                     if (loaded == null) {
                         throw new IOException("The LMDB file changed while it was read. Dump a copy on another disk.");
                     }
-                    rows = loaded.block().rows(Keys.MIN, false).iterator();
+                    rows = loaded.block().ascending(Keys.MIN);
                 }
                 return rows.hasNext() ? rows.next() : null;
             }

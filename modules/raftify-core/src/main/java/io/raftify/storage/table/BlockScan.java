@@ -42,7 +42,7 @@ final class BlockScan implements Rows.Source {
                 return null;
             }
             Block block = blocks.covering(position);
-            rows = descending ? block.rows(position, true).iterator() : block.ascending(position);
+            rows = descending ? block.descending(position) : block.ascending(position);
             position = descending ? block.low() : Keys.successor(block.high());
         }
         Row row = rows.next();

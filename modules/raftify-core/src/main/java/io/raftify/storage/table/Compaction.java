@@ -85,7 +85,7 @@ final class Compaction {
         for (long bytes = 0; bytes < STEP_BYTES && Keys.isBelow(copied, Keys.MAX); ) {
             byte[] from = Keys.successor(copied);
             Block block = source.covering(from);
-            rows.addAll(block.rows(from, false));
+            block.ascending(from).forEachRemaining(rows::add);
             copied = block.high();
             sum += block.checksum();
             bytes += block.encoded().length;

@@ -298,8 +298,16 @@ class BlockCacheTests {
 
             assertThat(cached.encoded()).isEqualTo(plain.encoded());
             assertThat(cached.get(key)).isEqualTo(plain.get(key));
-            assertThat(cached.rows(key, descending).size())
-                    .isEqualTo(plain.rows(key, descending).size());
+            List<Row> expected = new ArrayList<>();
+            plain.ascending(Keys.MIN).forEachRemaining(row -> expected.add(descending ? 0 : expected.size(), row));
+            expected.removeIf(row -> descending ? Keys.isBelow(key, row.key()) : Keys.isBelow(row.key(), key));
+            for (Block block : List.of(cached, plain)) {
+                List<byte[]> found = new ArrayList<>();
+                (descending ? block.descending(key) : block.ascending(key))
+                        .forEachRemaining(row -> found.add(row.key()));
+                assertThat(found.toArray())
+                        .isEqualTo(expected.stream().map(Row::key).toArray());
+            }
         }
     }
 }
