@@ -1,8 +1,10 @@
 package io.raftify.replication.stored;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Spliterator;
@@ -77,6 +79,13 @@ final class Cursor<T> implements Iterator<T> {
         // An index hands out only streams.
         ((Entries) entries).remove(removable);
         removable = null;
+    }
+
+    /** The remaining elements. A view's inherited {@code toArray} would scan its range twice, because it first asks for the size. */
+    List<T> toList() {
+        List<T> elements = new ArrayList<>();
+        forEachRemaining(elements::add);
+        return elements;
     }
 
     /** Unlike the default, it neither counts the range first nor hands it to other threads. */

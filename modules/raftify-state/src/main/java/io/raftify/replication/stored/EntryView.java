@@ -32,6 +32,16 @@ final class EntryView<K, V> extends AbstractSet<Map.Entry<K, V>> {
     }
 
     @Override
+    public Object[] toArray() {
+        return iterator().toList().toArray();
+    }
+
+    @Override
+    public <T> T[] toArray(T[] target) {
+        return iterator().toList().toArray(target);
+    }
+
+    @Override
     public int size() {
         return map.size();
     }

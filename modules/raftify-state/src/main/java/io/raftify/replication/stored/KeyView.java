@@ -28,6 +28,16 @@ final class KeyView<K> extends AbstractSet<K> implements NavigableSet<K> {
     }
 
     @Override
+    public Object[] toArray() {
+        return iterator().toList().toArray();
+    }
+
+    @Override
+    public <T> T[] toArray(T[] target) {
+        return iterator().toList().toArray(target);
+    }
+
+    @Override
     public int size() {
         return map.size();
     }

@@ -24,6 +24,16 @@ final class ValueView<V> extends AbstractCollection<V> {
     }
 
     @Override
+    public Object[] toArray() {
+        return iterator().toList().toArray();
+    }
+
+    @Override
+    public <T> T[] toArray(T[] target) {
+        return iterator().toList().toArray(target);
+    }
+
+    @Override
     public int size() {
         return map.size();
     }

@@ -64,6 +64,19 @@ class RangeMapTests {
     }
 
     @Test
+    void viewsOfARangeBecomeArrays() {
+        NavigableMap<Long, String> map = mapOf(Long.class);
+        map.putAll(Map.of(1L, "a", 2L, "b", 3L, "c", 4L, "d"));
+        Map<Long, String> range = map.subMap(2L, true, 4L, false).descendingMap();
+        String[] larger = {"x", "x", "x", "x"};
+
+        assertThat(range.values().toArray()).containsExactly("c", "b");
+        assertThat(range.values().toArray(larger)).isSameAs(larger).containsExactly("c", "b", null, "x");
+        assertThat(range.keySet().toArray(Long[]::new)).containsExactly(3L, 2L);
+        assertThat(range.entrySet().toArray()).containsExactly(Map.entry(3L, "c"), Map.entry(2L, "b"));
+    }
+
+    @Test
     void oversizedKeyIsRejected() {
         Map<String, String> map = mapOf(String.class);
 
