@@ -10,6 +10,7 @@ import io.raftify.replication.encoding.exact.Losses;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.encoding.format.CborScalars;
+import io.raftify.replication.encoding.format.DirectRecords;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.stored.keys.KeyType;
@@ -57,6 +58,8 @@ final class RowFormat {
     private final KeyType keys;
     private final ObjectWriter writer;
     private final ObjectReader reader;
+    private final DirectRecords records;
+    private final Predicate<@Nullable Object> certainKey;
     private final Function<byte[], Object> values;
     private final Predicate<@Nullable Object> certainlyExact;
     private final long fingerprint;
@@ -86,7 +89,10 @@ final class RowFormat {
         needsCopies = ValueTypes.requireImmutable(valueType);
         writer = CanonicalForm.writer(cbor, valueType);
         reader = cbor.reader(valueType);
-        certainlyExact = new CertainValues(cbor).testFor(valueType);
+        records = new DirectRecords(cbor, valueType);
+        CertainValues certain = new CertainValues(cbor);
+        certainlyExact = certain.testFor(valueType);
+        certainKey = keys.isPlainRecord() ? certain.testFor(keyType) : key -> false;
         hasLookups = HAS_LOOKUPS.apply(ValueType.of(valueType));
         hasConstants = HAS_CONSTANTS.apply(ValueType.of(valueType));
         values = cbor.repeatedReader(valueType);
@@ -216,6 +222,10 @@ final class RowFormat {
         if (scalar != null) {
             return scalar;
         }
+        byte[] direct = records.write(value);
+        if (direct != null) {
+            return direct;
+        }
         byte[] plain;
         try {
             plain = writer.writeValueAsBytes(value);
@@ -245,6 +255,10 @@ final class RowFormat {
         Object scalar = CborScalars.read(valueType.toClass(), value);
         if (scalar != null) {
             return scalar;
+        }
+        Object direct = records.read(value);
+        if (direct != null) {
+            return direct;
         }
         try {
             Object read = values.apply(value);
@@ -293,7 +307,9 @@ final class RowFormat {
 
     /** @throws UnfitValueException if the entry would come back as another one */
     void check(Object key, Object value, byte[] encoded, boolean exactObjects) {
-        keys.check(key);
+        if (!certainKey.test(key)) {
+            keys.check(key);
+        }
         if (certainlyExact.test(value)) {
             return;
         }

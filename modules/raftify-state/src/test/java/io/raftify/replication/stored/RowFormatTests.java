@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.springframework.core.ResolvableType.forClass;
 import static org.springframework.core.ResolvableType.forClassWithGenerics;
 
+import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.format.CborFormat;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -135,6 +136,26 @@ class RowFormatTests {
         Object decoded = format.decode(format.encode(value));
         assertThat(decoded).isEqualTo(value);
         assertThat(format.encode(decoded)).as("%s", value).isEqualTo(format.encode(value));
+    }
+
+    record Next(int number) {
+        Next {
+            number++;
+        }
+    }
+
+    record Slot(int day, @Nullable Next next) {}
+
+    @Test
+    void keyIsRejectedIfTheConstructorOfAComponentChangesItsOwnOutput() {
+        RowFormat format = new RowFormat(forClass(Slot.class), forClass(String.class), CBOR);
+        Slot exact = new Slot(1, null);
+
+        assertThat(format.keys().decode(format.row(Map.entry(exact, "")).getKey()))
+                .isEqualTo(exact);
+        assertThat(catchThrowableOfType(
+                        UnfitValueException.class, () -> format.row(Map.entry(new Slot(1, new Next(1)), ""))))
+                .hasMessageContaining("constructor");
     }
 
     record Uncopied(List<String> lines) {}

@@ -82,7 +82,7 @@ final class AnyTextGenerator extends JsonGeneratorDelegate {
         return this;
     }
 
-    private static boolean isUnicode(String text) {
+    static boolean isUnicode(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (!isPair(text, i)) {

@@ -238,6 +238,24 @@ public final class KeyType {
         }
     }
 
+    /**
+     * Whether it is a record of scalars, enums and such records, all with the generated {@code equals} method. {@link #check} then tests
+     * only constructors.
+     *
+     * @since 0.1.0
+     */
+    public boolean isPlainRecord() {
+        return raw.isRecord()
+                && !converted
+                && !ownEquals
+                && components.values().stream()
+                        .allMatch(component -> component.isScalar() || component.isPlainRecord());
+    }
+
+    private boolean isScalar() {
+        return constructor == null && !converted;
+    }
+
     public Class<?> raw() {
         return raw;
     }
