@@ -23,11 +23,11 @@ record OperationSettings(
         Settings shared) {
 
     private static final List<String> PARTS =
-            List.of("dump", "scan", "p99", "rewrite", "drain", "compact", "build", "lookup", "writes");
+            List.of("dump", "scan", "p99", "rewrite", "drain", "compact", "build", "lookup", "writes", "convert");
 
     static final String USAGE = """
             benchmarks/run-stored operations [options]
-              --parts A,B        any of dump, scan, p99, rewrite, drain, compact, build, lookup, writes (all)
+              --parts A,B        any of dump, scan, p99, rewrite, drain, compact, build, lookup, writes, convert (all)
               --sizes A,B        entries in the stored map, at least 1000 (1000000,10000000)
               --rate N           p99: commands a second (1000)
               --callers N        concurrent callers (64)
@@ -74,6 +74,11 @@ record OperationSettings(
             throw new IllegalArgumentException("--sizes needs numbers of at least 1000.");
         }
         return new OperationSettings(parts, sizes, rate, data, cli, Settings.parse(shared.toArray(String[]::new)));
+    }
+
+    /** Every other part runs on the loaded orders. */
+    boolean onlyConverts() {
+        return parts.equals(List.of("convert"));
     }
 
     boolean includes(String... anyOf) {

@@ -39,6 +39,12 @@ final class OperationsBenchmark {
             Path loaded = null;
             for (int entries : settings.sizes()) {
                 SizeTable.Column column = table.new Column(entries);
+                if (settings.includes("convert")) {
+                    convert(column);
+                }
+                if (settings.onlyConverts()) {
+                    continue;
+                }
                 loaded = load(loaded, column);
                 if (dump != null) {
                     column.addPerEntry("Dump", dump.of(loaded, entries));
@@ -86,6 +92,24 @@ final class OperationsBenchmark {
             }
         }
         return loaded;
+    }
+
+    /** Compares a restart with the start of a version whose value record has another component, which rewrites every row. */
+    private void convert(SizeTable.Column column) throws Exception {
+        int entries = column.entries();
+        try (OrdersMember member = new OrdersMember(shared, null)) {
+            member.start(OriginalCustomers.class);
+            member.run(host -> host.inBatches(0, entries, host.bean(OriginalCustomers.class)::fill));
+            long plainStart = member.start(OriginalCustomers.class);
+            long added = member.start(CustomersWithPhone.class) - plainStart;
+            int converted =
+                    member.call(host -> host.bean(CustomersWithPhone.class).size());
+            Timing.requireEqual("The size after the conversion", entries, converted);
+            column.addPerEntry(
+                    "Conversion to a record with another component, as the added start time",
+                    new Timing(entries, added));
+            column.add("That conversion, entries per second", entries * 1e9 / added);
+        }
     }
 
     private void passes(Path loaded, SizeTable.Column column) throws Exception {

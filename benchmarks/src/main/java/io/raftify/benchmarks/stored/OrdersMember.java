@@ -5,6 +5,7 @@ import io.raftify.benchmarks.harness.Host;
 import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Settings;
+import io.raftify.benchmarks.harness.Sized;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-/** A cluster of one member with an {@link Orders} bean, on a data directory of its own that closing deletes. */
+/** A cluster of one member with an {@link Orders} or {@link Customers} bean, on a data directory of its own that closing deletes. */
 final class OrdersMember implements AutoCloseable {
 
     private final Settings settings;
@@ -48,7 +49,7 @@ final class OrdersMember implements AutoCloseable {
     }
 
     /** Replaces the running version, if any. Returns the nanoseconds from process start until the member serves. */
-    long start(Class<? extends Orders> version) throws Exception {
+    long start(Class<? extends Sized> version) throws Exception {
         stop();
         long started = System.nanoTime();
         process = new HostProcess(
