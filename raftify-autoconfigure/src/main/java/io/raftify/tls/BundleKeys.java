@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class BundleKeys {
     /** Like {@link #ofServer}, but if the key of the alias is only for servers, they present a key that is for clients. */
     public static KeyManager[] ofClient(SslBundle bundle) {
         if (certificateOfAlias(bundle) instanceof X509Certificate named) {
-            return select(bundle, keys -> SelectedKeys.of(keys, SelectedKeys.forDialing(keys, named, any -> true)));
+            return select(bundle, keys -> SelectedKeys.of(keys, forDialing(keys, named, any -> true)));
         }
         return bundle.getManagers().getKeyManagers();
     }
@@ -49,9 +50,7 @@ public final class BundleKeys {
                 certificate -> CertificateNames.of(certificate).contains(nodeId);
         if (certificateOfAlias(bundle) instanceof X509Certificate named) {
             if (hasNodeId.test(named)) {
-                return select(
-                        bundle,
-                        keys -> SelectedKeys.of(keys, named::equals, SelectedKeys.forDialing(keys, named, hasNodeId)));
+                return select(bundle, keys -> SelectedKeys.of(keys, named::equals, forDialing(keys, named, hasNodeId)));
             }
             log.warn(
                     "Member {} ignores the key.alias '{}' of its SSL bundle, because that certificate lacks its node id."
@@ -60,6 +59,30 @@ public final class BundleKeys {
                     bundle.getKey().getAlias());
         }
         return select(bundle, keys -> SelectedKeys.of(keys, hasNodeId));
+    }
+
+    /** Logs a substitute for the alias, because the other side then sees another identity. This runs once for each load of a bundle. */
+    private static Predicate<X509Certificate> forDialing(
+            X509KeyManager keys, X509Certificate named, Predicate<X509Certificate> eligible) {
+        Predicate<X509Certificate> chosen = SelectedKeys.forDialing(keys, named, eligible);
+        if (!chosen.test(named)) {
+            String substitutes = SelectedKeys.chains(keys)
+                    .map(chain -> chain[0])
+                    .filter(chosen)
+                    .map(BundleKeys::describe)
+                    .collect(Collectors.joining(" or "));
+            log.info(
+                    "Outgoing connections present the certificate {}, because the SSL bundle's key.alias names {}, which does not"
+                            + " allow client authentication.",
+                    substitutes,
+                    describe(named));
+        }
+        return chosen;
+    }
+
+    private static String describe(X509Certificate certificate) {
+        return "'" + certificate.getSubjectX500Principal().getName() + "' (serial number "
+                + certificate.getSerialNumber().toString(16) + ")";
     }
 
     private static KeyManager[] select(SslBundle bundle, UnaryOperator<X509KeyManager> selection) {

@@ -8,11 +8,13 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.TransportSecurity;
+import io.raftify.tls.BundleKeys;
 import io.raftify.transport.grpc.GrpcMemberTransport;
 import io.raftify.transport.grpc.TestAuthority;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,13 +34,17 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A member whose store has one key to accept connections and another to dial. Its peer checks the extended key usage, as the JDK does. */
 @NullMarked
 @Tag("extended")
+@ExtendWith(OutputCaptureExtension.class)
 class SeparateKeysTests {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String SUBSTITUTE = "Outgoing connections present the certificate";
 
     @TempDir
     static Path directory;
@@ -118,6 +125,32 @@ class SeparateKeysTests {
                 .containsExactlyInAnyOrder(certificateOf(accepting), certificateOf(dialing));
     }
 
+    @Test
+    void memberLogsTheSubstituteOnce(CapturedOutput output) throws Exception {
+        KeyStore store = TestAuthority.merge(Map.of("a", accepting, "b", dialing, "c", ofPeer));
+
+        assertConnectedBothWays(security("n1", store, "a"));
+
+        assertThat(output).containsOnlyOnce(SUBSTITUTE).contains(lineOfDialingKey());
+    }
+
+    @Test
+    void clientLogsItsCertificateOnlyIfTheAliasNamesAnother(CapturedOutput output) throws Exception {
+        KeyStore store = TestAuthority.merge(Map.of("a", accepting, "b", dialing));
+
+        BundleKeys.ofClient(bundle(store, "b"));
+        assertThat(output).doesNotContain(SUBSTITUTE);
+
+        BundleKeys.ofClient(bundle(store, "a"));
+        assertThat(output).containsOnlyOnce(lineOfDialingKey());
+    }
+
+    private static String lineOfDialingKey() throws Exception {
+        String serial =
+                ((X509Certificate) certificateOf(dialing)).getSerialNumber().toString(16);
+        return SUBSTITUTE + " 'CN=n1' (serial number " + serial + "), because";
+    }
+
     private void assertConnectedBothWays(TransportSecurity security) throws Exception {
         GrpcMemberTransport member = start("n1", security);
         GrpcMemberTransport peer = start("n2", security("n2", ofPeer, null));
@@ -139,10 +172,13 @@ class SeparateKeysTests {
     }
 
     private static TransportSecurity security(String nodeId, KeyStore keys, @Nullable String alias) throws Exception {
-        SslBundle bundle = SslBundle.of(
+        return new BundleSecurity("members", new DefaultSslBundleRegistry("members", bundle(keys, alias)), nodeId);
+    }
+
+    private static SslBundle bundle(KeyStore keys, @Nullable String alias) throws Exception {
+        return SslBundle.of(
                 SslStoreBundle.of(keys, TestAuthority.PASSWORD, authority.trust()),
                 SslBundleKey.of(TestAuthority.PASSWORD, alias));
-        return new BundleSecurity("members", new DefaultSslBundleRegistry("members", bundle), nodeId);
     }
 
     private GrpcMemberTransport start(String nodeId, TransportSecurity security) {
