@@ -25,6 +25,9 @@ final class NativeLibrary {
 
     private static boolean loaded;
 
+    /** Only the first attempt to load the library fails with the original cause. */
+    private static boolean accessDenied;
+
     private NativeLibrary() {}
 
     /** Whether a library is bundled for this platform, and can be executed where it is extracted. */
@@ -124,6 +127,8 @@ final class NativeLibrary {
             org.lmdbjava.Meta.version();
             loaded = true;
         } catch (LinkageError e) {
+            // jffi keeps only the text of the JVM's exception.
+            accessDenied |= String.valueOf(e.getCause()).contains(IllegalCallerException.class.getName());
             throw new NodeStartException(
                     NodeStartException.Reason.ENGINE,
                     "The native LMDB library could not be loaded on " + System.getProperty("os.name") + " "
@@ -131,13 +136,20 @@ final class NativeLibrary {
                             + " from "
                             + extractedTo + ": "
                             + (e.getCause() == null ? e : e.getCause())
-                            + ". " + UnsafeAccess.advice()
-                            + "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
-                            + " that is not mounted noexec. On a platform without a bundled library, install LMDB 0.9"
-                            + " and set -Dlmdbjava.native.lib to its path.",
+                            + ". " + advice(),
                     e);
         } finally {
             thread.setContextClassLoader(original);
         }
+    }
+
+    private static String advice() {
+        if (accessDenied) {
+            return "This JVM denies native access. Start it with --enable-native-access=ALL-UNNAMED.";
+        }
+        return UnsafeAccess.advice()
+                + "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
+                + " that is not mounted noexec. On a platform without a bundled library, install LMDB 0.9"
+                + " and set -Dlmdbjava.native.lib to its path.";
     }
 }
