@@ -9,6 +9,7 @@ import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.Resync;
 import io.raftify.replication.UnsupportedCommandException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +134,7 @@ class StandbyTests {
     }
 
     @Test
-    void onlyNewCommandsAndValuesWaitAndAMemberThatCannotHoldThemAsksTheLeader() {
+    void onlyNewCommandsAndValuesWaitAndAMemberThatCannotHoldThemAsksTheLeader(CapturedOutput output) {
         start();
         pay(leader, 1, 1);
         deploy(first, Tills.Second.class, "full");
@@ -159,6 +160,26 @@ class StandbyTests {
                 .isThrownBy(() -> queries(leader).visit(amount -> {}));
         deploy(leader, Tills.Second.class, "full");
         assertThat(queries(leader).total()).isEqualTo(11);
+        assertThat(output)
+                .contains("No snapshot was written at shutdown: the member's state lacks the latest entries")
+                .doesNotContain("at shutdown: io.raftify");
+    }
+
+    @Test
+    void localFailureOfACopyIsNotBlamedOnAPeer(CapturedOutput output) throws Exception {
+        // At this level, only a copy needs the directory of the tables.
+        start("raftify.format.max-level=1");
+        deploy(first, Tills.First.class, "capped");
+        Path tables = directory.resolve(first).resolve("tables");
+        FileSystemUtils.deleteRecursively(tables);
+        Files.createFile(tables);
+
+        till(leader).pay("above the limit", 100, null);
+
+        await().atMost(DEADLINE).untilAsserted(() -> assertThat(output).contains("it cannot copy the state ("));
+        assertThat(output).contains("it cannot copy the state (" + tables);
+        Files.delete(tables);
+        await().atMost(DEADLINE).ignoreExceptions().until(() -> queries(first).localTotal() == 100);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftify.replication;
 
 import io.raftify.node.NodeStatus;
 import io.raftify.node.RaftNode;
+import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import io.raftify.replication.admission.CommandAdmission;
@@ -51,8 +52,17 @@ record ShutdownSnapshot(
             warn(tooSlow());
         } catch (ExecutionException failed) {
             String doubt = doubt();
-            warn(doubt != null ? doubt : String.valueOf(failed.getCause()));
+            warn(doubt != null ? doubt : describe(failed.getCause()));
         }
+    }
+
+    /** The wait for the last entry fails like a read, with a message that is meant for the caller of a query. */
+    private static String describe(@Nullable Throwable failure) {
+        if (failure instanceof ReadUnavailableException) {
+            log.debug("The wait for the last entry has failed", failure);
+            return "the member's state lacks the latest entries of its log, which is normal for a standby in a deployment";
+        }
+        return String.valueOf(failure);
     }
 
     /** Returns why a snapshot that is needed was not written; null if there is no such reason. */

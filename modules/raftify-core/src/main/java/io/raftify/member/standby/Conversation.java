@@ -40,14 +40,14 @@ final class Conversation implements AutoCloseable {
         this.alive = alive;
     }
 
-    /** The reply must be read to its end before the next request. */
+    /** The reply must be read to its end before the next request. An exception names the peer, unless its cause is local. */
     InputStream request(StandbyRequest.Builder request) throws IOException {
         return new Reply(call(request));
     }
 
     private StandbyReply call(StandbyRequest.Builder request) throws IOException {
         if (!alive.getAsBoolean()) {
-            throw new IOException("it does not answer");
+            throw new IOException(peer + " does not answer");
         }
         CompletableFuture<ByteString> answer = new CompletableFuture<>();
         send(request, (bytes, failure) -> {
@@ -62,10 +62,13 @@ final class Conversation implements AutoCloseable {
                 return StandbyReply.parseFrom(answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException pending) {
                 if (!alive.getAsBoolean()) {
-                    throw new IOException("it does not answer", pending);
+                    throw new IOException(peer + " does not answer", pending);
                 }
             } catch (ExecutionException failed) {
-                throw new IOException(Objects.requireNonNull(failed.getCause()).getMessage(), failed);
+                throw new IOException(
+                        "the call to " + peer + " failed: "
+                                + Objects.requireNonNull(failed.getCause()).getMessage(),
+                        failed);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new IOException("the wait was interrupted", interrupted);

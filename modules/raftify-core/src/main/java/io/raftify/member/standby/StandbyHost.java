@@ -229,8 +229,11 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     }
 
     private void requireRunning() throws IOException {
-        if (closed || context.failStop().refusal() != null || context.failStop().awaitsSnapshot()) {
+        if (closed || context.failStop().refusal() != null) {
             throw new IOException("this member is not running");
+        }
+        if (context.failStop().awaitsSnapshot()) {
+            throw new IOException("this member waits for the leader's snapshot after a repair");
         }
     }
 

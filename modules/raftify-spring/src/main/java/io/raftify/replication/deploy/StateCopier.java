@@ -8,6 +8,7 @@ import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Wait;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +246,8 @@ final class StateCopier {
         } catch (IOException | RuntimeException failed) {
             log.debug("No copy of the state of {}", peer, failed);
             failingSince = failure == null ? start : failingSince;
-            failure = peer + ": " + failed.getMessage();
+            // The message names the peer if the failure is the peer's.
+            failure = Objects.requireNonNullElse(failed.getMessage(), failed.toString());
             notBefore = System.nanoTime() + (isBlocked() ? pauseAfter(start) : RETRY_NANOS);
             failed(Event.CopyFailed::new);
         } finally {
