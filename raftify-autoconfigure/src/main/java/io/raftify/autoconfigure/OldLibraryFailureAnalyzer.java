@@ -15,7 +15,8 @@ import org.springframework.core.annotation.Order;
 
 /**
  * Explains a start that has failed because the application's protobuf, gRPC or Netty is too old for raftify. It refuses no version in
- * advance, because an older one often works.
+ * advance, because an older one often works. The cause is never certain, because an error inside such a library can also come from one
+ * of its own dependencies.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class OldLibraryFailureAnalyzer implements FailureAnalyzer {
@@ -84,14 +85,16 @@ final class OldLibraryFailureAnalyzer implements FailureAnalyzer {
         return oldestVersionOf(library)
                 .filter(found -> found.compareTo(Version.parse(library.workingVersion())) < 0)
                 .map(found -> new FailureAnalysis(
-                        "raftify cannot start, because the application has " + library.name() + " " + found
+                        "raftify cannot start. The cause may be that the application has " + library.name() + " "
+                                + found
                                 + ", which is too old. raftify works with " + library.workingVersion()
                                 + " and later. The error was:" + System.lineSeparator() + System.lineSeparator()
                                 + "    " + conflict,
                         "Remove the older version of " + library.name() + " from your build. If a BOM sets that"
                                 + " version, import " + library.bom() + ":" + library.workingVersion()
                                 + " or later. Put it before that BOM in Maven, and after it with Gradle's"
-                                + " dependency management plugin.",
+                                + " dependency management plugin. If the error names a class of another library, such as"
+                                + " Guava, update that library first.",
                         conflict));
     }
 

@@ -119,7 +119,8 @@ class ProxiedBeansTests {
 
             assertThatIllegalStateException()
                     .isThrownBy(() -> late.add(2))
-                    .withMessageContaining("was not among the beans when the application started");
+                    .withMessageContaining("was not among the beans when the application started")
+                    .withMessageNotContaining("Spring Cloud");
         });
     }
 

@@ -105,6 +105,7 @@ class StacksTests {
         first.start(Stacks.buildWithCompanyBom(bom + ":" + version));
         assertThat(first.awaitExit()).isNotZero();
         assertThat(first.output()).contains("the application has " + library + " " + version + ", which is too old");
+        assertThat(first.output()).contains("The cause may be", "another library, such as Guava");
 
         Path mended = Stacks.buildWithCompanyBom(bom + ":" + version, find("import (\\S+) or later", first.output()));
         for (StackProcess member : members) {
@@ -146,15 +147,31 @@ class StacksTests {
     }
 
     @Test
-    void excludedSettingKeepsItsValueInARefresh() throws Exception {
-        StackProcess member = startTill("bound", 1);
+    void refreshThatReplacesAReplicatedBeanIsNamedByItsCalls() throws Exception {
+        StackProcess member = startTill("own", 1);
+        assertThat(charge(member)).isEqualTo(1);
+
+        refresh(member);
+
+        assertThat(member.http().send("POST", "/charge").statusCode()).isEqualTo(500);
+        assertThat(member.output()).contains("a refresh by Spring Cloud has replaced the original object");
+        member.stopGracefully();
+        member.start(Stacks.jarOf("spring-cloud"));
+        assertThat(member.get("/total").asInt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bound, Fees.fee", "map, MapTill.rates", "own, OwnFeeTill.fee"})
+    void excludedSettingKeepsItsValueInARefresh(String profile, String setting) throws Exception {
+        StackProcess member = startTill(profile, 1);
+        assertThat(member.output()).contains("[com.example.till." + setting + "] " + UNSAFE_REFRESH);
         String exclusion = find("Exclude them with (\\S+), and", member.output());
         assertThat(exclusion).contains("com.zaxxer.hikari.HikariDataSource");
         member.stopGracefully();
 
         member.start(Stacks.jarOf("spring-cloud"), "--" + exclusion);
         member.get("/total");
-        configureTill(member, "bound", 10);
+        configureTill(member, profile, 10);
         refresh(member);
 
         assertThat(charge(member)).isEqualTo(1);
@@ -164,6 +181,7 @@ class StacksTests {
     @ParameterizedTest
     @CsvSource({
         "bound, Exclude them with, true",
+        "map, Exclude them with, true",
         "lookup, Inject each one into a field, true",
         "scoped, raftify.deployment.revision, false",
         "list, raftify.deployment.revision, false"
@@ -211,6 +229,7 @@ class StacksTests {
         assertThat(member.output())
                 .containsOnlyOnce("waits for a transaction")
                 .contains("com.example.orders.Listeners.ofModule is not called", "@EventListener")
+                .contains("(fallbackExecution = true)", "@Async", "@Transactional(propagation = REQUIRES_NEW)")
                 .doesNotContain("The module's listener was called.");
     }
 
@@ -311,6 +330,7 @@ class StacksTests {
         till.configure(
                 "spring.profiles.active=" + profile,
                 "shop.fee=" + fee,
+                "shop.rates.pen=" + fee,
                 "management.endpoints.web.exposure.include=refresh",
                 String.join("\n", further));
     }

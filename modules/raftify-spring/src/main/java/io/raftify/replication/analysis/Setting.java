@@ -9,10 +9,16 @@ import java.util.function.Function;
  * @param name the name of its field or property
  * @param value its text at the start, which may be a secret
  * @param owners the objects that have its field; empty for a setting that commands look up
+ * @param held the objects that its field had in those owners at the start
  * @param reader gives the current text, for those objects or for others that have replaced them
  */
 public record Setting(
-        String name, String value, Source source, List<Object> owners, Function<List<Object>, String> reader) {
+        String name,
+        String value,
+        Source source,
+        List<Object> owners,
+        List<Object> held,
+        Function<List<Object>, String> reader) {
 
     /** Where commands find the value. */
     public enum Source {

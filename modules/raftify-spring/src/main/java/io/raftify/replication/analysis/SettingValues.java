@@ -141,7 +141,8 @@ final class SettingValues {
     private Setting lookup(String name, Call call, Function<Environment, @Nullable String> question) {
         List<Object> environments = reach.application().beansOf(Environment.class);
         Setting.Source source = call.owner().startsWith("java/") ? Setting.Source.PROCESS : Setting.Source.ENVIRONMENT;
-        return new Setting(name, ask(environments, question), source, List.of(), none -> ask(environments, question));
+        return new Setting(
+                name, ask(environments, question), source, List.of(), List.of(), none -> ask(environments, question));
     }
 
     private static String ask(List<Object> environments, Function<Environment, @Nullable String> question) {
@@ -195,6 +196,7 @@ final class SettingValues {
                 value,
                 sourceOf(held),
                 owners,
+                held,
                 current -> String.valueOf(text.of(HeldObjects.valuesOf(field, current), property)));
     }
 

@@ -68,12 +68,24 @@ public final class BeanCalls {
         }
         ReplicatedBean bean = target != null ? catalog.beanOf(Proxies.target(target)) : null;
         if (bean == null) {
-            throw new IllegalStateException("An object of " + (target != null ? target.getClass() : null)
-                    + " has replicated methods, but was not among the beans when the application started; declare it"
-                    + " as a singleton bean with its class as the declared type.");
+            throw new IllegalStateException(describeUnknown(target));
         }
         return resolved.computeIfAbsent(bean.name(), name -> new ConcurrentHashMap<>())
                 .computeIfAbsent(called, each -> resolve(bean, each));
+    }
+
+    private String describeUnknown(@Nullable Object target) {
+        String event = "An object of " + (target != null ? target.getClass() : null)
+                + " has replicated methods, but was not among the beans when the application started";
+        String declare = "declare it as a singleton bean with its class as the declared type.";
+        if (target == null
+                || catalog.beans().stream().noneMatch(bean -> bean.type().isInstance(Proxies.target(target)))) {
+            return event + "; " + declare;
+        }
+        return event
+                + ". If its bean has @ConfigurationProperties, a refresh by Spring Cloud has replaced the original object."
+                + " Move the properties to a bean of their own, or set spring.cloud.refresh.never-refreshable as the warning at"
+                + " the start shows. Then restart this member. If your own code has created the object, " + declare;
     }
 
     private Call resolve(ReplicatedBean bean, Method called) {

@@ -56,7 +56,10 @@ final class TransactionalListeners {
         Object published = event instanceof PayloadApplicationEvent<?> wrapper ? wrapper.getPayload() : event;
         log.warn(
                 "The listener {} is not called for the event {}, because it waits for a transaction, and the events of commands have"
-                        + " none. Replace its annotation with @EventListener, and it runs on every member. For work that must"
+                        + " none. Annotate it with @TransactionalEventListener(fallbackExecution = true), and it runs on every"
+                        + " member. If that replaces @ApplicationModuleListener, also add @Async and"
+                        + " @Transactional(propagation = REQUIRES_NEW), which that annotation includes. A plain @EventListener"
+                        + " would get the events of database transactions before their commit. For work that must"
                         + " happen once, such as sending a mail, schedule a @LeaderEffect in the command instead.",
                 listener,
                 published.getClass().getName());

@@ -1,5 +1,6 @@
 package io.raftify.replication.refresh;
 
+import io.raftify.replication.analysis.Setting;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
@@ -38,6 +40,10 @@ final class ReboundBeans {
 
     /** Nested properties are shallow. The bound keeps the search out of the services that such a bean may hold. */
     private static final int MAX_DEPTH = 4;
+
+    /** Unrelated beans can share one of these, such as the empty list. */
+    private static final Pattern IMMUTABLE_CONTAINERS = Pattern.compile(
+            "java\\.util\\.(ImmutableCollections|Collections\\$(Empty|Singleton))|kotlin\\.collections\\.Empty");
 
     private final ApplicationContext context;
     private final Set<String> excluded;
@@ -78,15 +84,23 @@ final class ReboundBeans {
         return strings;
     }
 
-    /** The beans whose refresh can change a field of one of these objects, as {@link #exclusionOf} takes them. */
-    Set<String> thatChange(List<Object> owners) {
+    /** The beans whose refresh can change the setting, as {@link #exclusionOf} takes them. */
+    Set<String> thatChange(Setting setting) {
+        List<Object> changeable = new ArrayList<>(setting.owners());
+        setting.held().stream().filter(ReboundBeans::isBoundInPlace).forEach(changeable::add);
         Set<String> changing = new TreeSet<>();
         for (Object bean : names.keySet()) {
-            if (!isBoundByConstructor(bean) && owners.stream().anyMatch(owner -> holds(bean, owner, 0))) {
+            if (!isBoundByConstructor(bean) && changeable.stream().anyMatch(each -> holds(bean, each, 0))) {
                 changing.add(excludableName(bean));
             }
         }
         return changing;
+    }
+
+    /** Spring Boot refills an existing map or collection, so every field that shares it changes. It replaces a value such as a text. */
+    private static boolean isBoundInPlace(Object value) {
+        return (value instanceof Map<?, ?> || value instanceof Collection<?>)
+                && !IMMUTABLE_CONTAINERS.matcher(value.getClass().getName()).lookingAt();
     }
 
     /** Spring Boot binds such a bean only when it creates it. */

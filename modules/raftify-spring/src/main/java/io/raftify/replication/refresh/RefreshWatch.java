@@ -51,7 +51,7 @@ public final class RefreshWatch implements SmartApplicationListener {
         this.settings = settings;
         for (Setting setting : settings) {
             values.put(setting.name(), setting.value());
-            Set<String> changing = beans.thatChange(setting.owners());
+            Set<String> changing = beans.thatChange(setting);
             if (!changing.isEmpty()) {
                 rebound.add(setting.name());
                 reboundBeans.addAll(changing);
