@@ -138,7 +138,7 @@ public final class ReplicationConfiguration {
                 beans.parts().disabled,
                 diverged,
                 beans.parts().admission::runsSameBuild,
-                () -> !deployments.test(deployment -> !deployment.isBesideEarlierRelease()),
+                () -> !deployments.test(deployment -> !deployment.hasPeerWithoutAgreement()),
                 (index, members, fields) -> events.publishEvent(new StateDivergence(index, members, fields)));
         watch.begin();
         return watch;

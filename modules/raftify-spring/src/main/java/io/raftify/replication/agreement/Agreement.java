@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link OwnState} and {@link OwnOutcomes} have what this member has computed, and {@link Replacement} gets it another state.
  *   <li>{@link WaitingWork}, {@link Snapshots} and {@link SealRequest} have what waits for that state, and {@link Gate} lets it out.
  *   <li>{@link Peers} has the reports of the others. {@link Succession} and {@link Claims} tell from them who can continue.
- *   <li>A {@link LeaderTerm} with its {@link Sealing} exists only while this member leads. {@link Leadership} has what outlives a term.
+ *   <li>A {@link LeaderTerm} with its {@link Sealing} exists only while this member leads. {@link LeaderRole} has what outlives a term.
  * </ul>
  *
  * <p>This class has no clock, lock, thread or I/O, and it is not thread-safe. A <em>shell</em> passes events to {@link #step} and
@@ -83,7 +83,7 @@ public final class Agreement {
     private final Snapshots snapshots;
     private final Peers peers;
     private final OwnState state;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final Gate gate;
     private final Claims claims;
     private final Succession succession;
@@ -101,20 +101,20 @@ public final class Agreement {
         snapshots = new Snapshots(log, ticks);
         peers = new Peers(self, log, this::report);
         state = new OwnState(build, log, outcomes, snapshots, peers);
-        leadership = new Leadership(log, peers, ticks);
-        gate = new Gate(log, state, outcomes, promises, leadership);
-        claims = new Claims(log, state, outcomes, promises, peers, leadership, actions);
-        succession = new Succession(log, state, peers, claims, leadership);
-        replacement = new Replacement(log, state, snapshots, promises, peers, leadership, ticks, actions);
-        waiting = new WaitingWork(log, state, snapshots, gate, peers, leadership, actions);
-        sealRequest = new SealRequest(state, outcomes, promises, gate, waiting, replacement, leadership);
-        follower = new LogFollower(log, state, snapshots, waiting, replacement, leadership, actions);
+        leaderRole = new LeaderRole(log, peers, ticks);
+        gate = new Gate(log, state, outcomes, promises, leaderRole);
+        claims = new Claims(log, state, outcomes, promises, peers, leaderRole, actions);
+        succession = new Succession(log, state, peers, claims, leaderRole);
+        replacement = new Replacement(log, state, snapshots, promises, peers, leaderRole, ticks, actions);
+        waiting = new WaitingWork(log, state, snapshots, gate, peers, leaderRole, actions);
+        sealRequest = new SealRequest(state, outcomes, promises, gate, waiting, replacement, leaderRole);
+        follower = new LogFollower(log, state, snapshots, waiting, replacement, leaderRole, actions);
     }
 
     /** Takes one event into account, and returns what the shell must do now, in order. */
     public List<Action> step(Event event) {
         handle(event);
-        LeaderTerm term = leadership.term();
+        LeaderTerm term = leaderRole.term();
         if (term == null) {
             state.compareWithLeader();
         }
@@ -148,7 +148,7 @@ public final class Agreement {
         } else if (event instanceof Event.Stored snapshot) {
             snapshots.succeeded(snapshot.summary());
         } else if (event instanceof Event.StoreFailed) {
-            snapshots.failed(leadership.leads());
+            snapshots.failed(leaderRole.leads());
         } else if (event instanceof Event.Unfinished next) {
             claims.didNotFinish(next.command());
         } else if (event instanceof Event.Failed) {
@@ -164,7 +164,7 @@ public final class Agreement {
         } else if (event instanceof Event.SnapshotDue) {
             snapshots.request();
         } else if (event instanceof Event.ComparisonDue) {
-            leadership.requestComparison();
+            leaderRole.requestComparison();
         } else if (event instanceof Event.Tick tick) {
             passTime(tick.now());
         } else if (event instanceof Event.CopyRequested request) {
@@ -189,11 +189,11 @@ public final class Agreement {
         } else if (event instanceof Event.Elected elected) {
             beginTerm(elected.term());
         } else if (event instanceof Event.Deposed) {
-            leadership.end();
+            leaderRole.end();
         } else if (event instanceof Event.Leaving departure) {
-            leadership.setLeaving(departure.leaving());
+            leaderRole.setLeaving(departure.leaving());
         } else if (event instanceof Event.HandOverFailed failure) {
-            leadership.handOverFailed(failure.voter());
+            leaderRole.handOverFailed(failure.voter());
         } else if (event instanceof Event.Trusted trusted) {
             replacement.trust(trusted.through());
         } else {
@@ -210,21 +210,21 @@ public final class Agreement {
                 outcomes,
                 snapshots,
                 peers,
-                leadership,
+                leaderRole,
                 gate,
                 claims,
                 sealRequest,
                 succession,
                 ticks,
                 actions);
-        leadership.begin(new LeaderTerm(number, member));
+        leaderRole.begin(new LeaderTerm(number, member));
     }
 
     private void passTime(long now) {
         ticks.advanceTo(now);
         replacement.passTime();
-        leadership.passTime();
-        LeaderTerm term = leadership.term();
+        leaderRole.passTime();
+        LeaderTerm term = leaderRole.term();
         Timeouts.Due due = timeouts.at(now, awaited(), peers.hearsOtherBuildThan(state.build()));
         if (due == Timeouts.Due.TIMEOUT) {
             follower.timeOut();
@@ -245,7 +245,7 @@ public final class Agreement {
         if (next() == Next.LOOK_AHEAD) {
             return log.index();
         }
-        return leadership.leads() && !mayTakeCommands() ? waitsFor() : null;
+        return leaderRole.leads() && !mayTakeCommands() ? waitsFor() : null;
     }
 
     private void checkInvariants() {
@@ -253,7 +253,7 @@ public final class Agreement {
         state.checkInvariants();
         gate.checkInvariants();
         snapshots.checkInvariants();
-        LeaderTerm term = leadership.term();
+        LeaderTerm term = leaderRole.term();
         if (term != null) {
             term.checkInvariants();
         }
@@ -331,12 +331,12 @@ public final class Agreement {
 
     /** Whether the shell may append a command now. */
     public boolean mayTakeCommands() {
-        return leadership.mayTakeCommands();
+        return leaderRole.mayTakeCommands();
     }
 
     /** What the cluster waits for, as far as this member knows. */
     public Wait waitsFor() {
-        return leadership.waitsFor();
+        return leaderRole.waitsFor();
     }
 
     // The log
@@ -373,7 +373,7 @@ public final class Agreement {
 
     /** Whether a seal covers the last command, and no further comparison has begun. */
     public boolean isCompared() {
-        LeaderTerm term = leadership.term();
+        LeaderTerm term = leaderRole.term();
         return log.isSealed() && log.openMark() == 0 && (term == null || !term.isAppending());
     }
 
@@ -417,8 +417,8 @@ public final class Agreement {
     /** What the shell announces to the peers, whenever it has changed. */
     public Report report() {
         Digest captured = state.captured();
-        boolean leads = leadership.leads();
-        long rehearsal = leads ? leadership.switches().rehearsal() : 0;
+        boolean leads = leaderRole.leads();
+        long rehearsal = leads ? leaderRole.switches().rehearsal() : 0;
         return new Report(
                 peers.self(),
                 state.build(),
@@ -432,7 +432,7 @@ public final class Agreement {
                 captured == null ? null : new Vote(log.openMark(), state.beforeLoss(captured)),
                 sealRequest.isNeeded(),
                 claims.own(),
-                leadership.isLeaving(),
+                leaderRole.isLeaving(),
                 leads ? waitsFor() : null,
                 new Preparation(true, state.replays(), snapshots.kept(), rehearsal),
                 claims.promise());

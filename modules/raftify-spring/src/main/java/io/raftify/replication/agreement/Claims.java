@@ -18,7 +18,7 @@ final class Claims {
     private final OwnOutcomes outcomes;
     private final Promises promises;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final List<Action> actions;
 
     Claims(
@@ -27,14 +27,14 @@ final class Claims {
             OwnOutcomes outcomes,
             Promises promises,
             Peers peers,
-            Leadership leadership,
+            LeaderRole leaderRole,
             List<Action> actions) {
         this.log = log;
         this.state = state;
         this.outcomes = outcomes;
         this.promises = promises;
         this.peers = peers;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
         this.actions = actions;
     }
 
@@ -99,14 +99,14 @@ final class Claims {
     /** A member makes its promise when no voter can continue otherwise. A seal ends it, whichever build has written that seal. */
     void updatePromise() {
         if (promises.mayHaveForgotten()
-                && leadership.isCurrent()
-                && (leadership.leads() || Objects.requireNonNull(peers.leader()).standing() == CONFIRMED)) {
+                && leaderRole.isCurrent()
+                && (leaderRole.leads() || Objects.requireNonNull(peers.leader()).standing() == CONFIRMED)) {
             // A takeover that relied on a forgotten promise would be in the log by now. A replay has to reach it too.
             actions.add(promises.limitForgotten(log.sealedMark()));
         }
-        Wait wait = leadership.waitsFor();
+        Wait wait = leaderRole.waitsFor();
         boolean stranded = wait == Wait.DECIDING_BUILD || wait == Wait.STATE;
-        if (stranded && leadership.isCurrent() && !log.isSealed() && promises.withheld() < log.lastCommand()) {
+        if (stranded && leaderRole.isCurrent() && !log.isSealed() && promises.withheld() < log.lastCommand()) {
             actions.add(promises.withhold(log.lastCommand()));
         }
     }

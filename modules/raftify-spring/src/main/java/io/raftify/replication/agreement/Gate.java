@@ -15,14 +15,14 @@ final class Gate {
     private final OwnState state;
     private final OwnOutcomes outcomes;
     private final Promises promises;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
 
-    Gate(LogPosition log, OwnState state, OwnOutcomes outcomes, Promises promises, Leadership leadership) {
+    Gate(LogPosition log, OwnState state, OwnOutcomes outcomes, Promises promises, LeaderRole leaderRole) {
         this.log = log;
         this.state = state;
         this.outcomes = outcomes;
         this.promises = promises;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
     }
 
     long exposedThrough() {
@@ -38,7 +38,7 @@ final class Gate {
     boolean mayServeReaders() {
         return mayExposeState()
                 && !outcomes.hasUnsettledOtherAnswer()
-                && (leadership.leads() || !outcomes.hasUnsettledErraticCommand());
+                && (leaderRole.leads() || !outcomes.hasUnsettledErraticCommand());
     }
 
     boolean mayStore() {
@@ -55,7 +55,7 @@ final class Gate {
     }
 
     @Nullable Note note() {
-        return leadership.hasCaughtUp() && state.isConfirmed() ? outcomes.latestThrough(exposedThrough()) : null;
+        return leaderRole.hasCaughtUp() && state.isConfirmed() ? outcomes.latestThrough(exposedThrough()) : null;
     }
 
     /** A state that has once passed the gate counts as shown, whether or not anybody has read it. */

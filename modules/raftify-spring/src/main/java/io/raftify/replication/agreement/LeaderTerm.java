@@ -21,7 +21,7 @@ final class LeaderTerm {
     private final OwnState state;
     private final Snapshots snapshots;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final Claims claims;
     private final Succession succession;
     private final Ticks ticks;
@@ -43,13 +43,13 @@ final class LeaderTerm {
         this.state = member.state();
         this.snapshots = member.snapshots();
         this.peers = member.peers();
-        this.leadership = member.leadership();
+        this.leaderRole = member.leaderRole();
         this.claims = member.claims();
         this.succession = member.succession();
         this.ticks = member.ticks();
         this.actions = member.actions();
         this.sealing = new Sealing(member, this::leadUnconfirmed);
-        this.electedWhileLeaving = leadership.isLeaving();
+        this.electedWhileLeaving = leaderRole.isLeaving();
     }
 
     long number() {
@@ -98,7 +98,7 @@ final class LeaderTerm {
 
     /** Decides, after every event, what this leader does and waits for. */
     void lead() {
-        if (!leadership.hasCaughtUp()) {
+        if (!leaderRole.hasCaughtUp()) {
             wait = Wait.LEADER;
         } else if (handingOver) {
             wait = Wait.HAND_OVER;
@@ -112,7 +112,7 @@ final class LeaderTerm {
         if (mayTakeCommands()) {
             sealing.commandsContinue();
             electedWhileLeaving = false;
-            leadership.switches().serves(ticks.now());
+            leaderRole.switches().serves(ticks.now());
         }
     }
 
@@ -124,14 +124,14 @@ final class LeaderTerm {
         Wait pause = Wait.NOTHING;
         if (snapshots.mustStore()) {
             pause = Wait.SNAPSHOT;
-        } else if (leadership.isLeaving()) {
+        } else if (leaderRole.isLeaving()) {
             pause = depart();
         } else if (sealing.isRecounting()) {
             pause = Wait.SEAL;
         } else if (mixed) {
             pause = prepareSwitch();
         } else {
-            leadership.switches().cancel();
+            leaderRole.switches().cancel();
         }
         if (handingOver) {
             return Wait.HAND_OVER;
@@ -139,7 +139,7 @@ final class LeaderTerm {
         boolean hold = mixed && state.canHold() && peers.isAloneWith(state.build());
         boolean holdChanges = hold != log.isHolding();
         boolean settles = pause != Wait.NOTHING && !snapshots.mustStore() && !sealing.isQuiet();
-        boolean rehearses = leadership.switches().rehearsal() > log.sealedMark();
+        boolean rehearses = leaderRole.switches().rehearsal() > log.sealedMark();
         boolean needsSeal = holdChanges || log.lastCommand() > log.heldAfter() || settles || rehearses;
         Wait vote = sealing.seal(needsSeal ? Purpose.NOW : Purpose.ON_REQUEST, hold);
         return pause == Wait.NOTHING ? vote : pause;
@@ -156,7 +156,7 @@ final class LeaderTerm {
      * once that quorum has the state.
      */
     private Wait prepareSwitch() {
-        SwitchAttempts switches = leadership.switches();
+        SwitchAttempts switches = leaderRole.switches();
         long now = ticks.now();
         int quorum = peers.quorum();
         List<Report> current = successors();
@@ -180,7 +180,7 @@ final class LeaderTerm {
         Predicate<Report> able =
                 willing.and(voter -> hasOnDisk(voter, next)).and(voter -> voter.sealedMark() == log.sealedMark());
         // A process that has only just started runs commands slowly.
-        current.sort(leadership.orderOfSuccessors().thenComparing(peers.bySeniority()));
+        current.sort(leaderRole.orderOfSuccessors().thenComparing(peers.bySeniority()));
         Report successor = find(current, able);
         return successor != null && isSettled() && count(current, able) >= quorum ? handOver(successor) : Wait.SWITCH;
     }
@@ -225,7 +225,7 @@ final class LeaderTerm {
     private Wait leadUnconfirmed() {
         List<Report> current = peers.currentVoters();
         // The best successor comes first.
-        current.sort(leadership
+        current.sort(leaderRole
                 .orderOfSuccessors()
                 .thenComparing(Report::leaving)
                 .thenComparing(voter -> !peers.decides(voter)));
@@ -264,12 +264,12 @@ final class LeaderTerm {
     /** The current voters, in the order in which this leader offers them the leadership. */
     private List<Report> successors() {
         List<Report> current = peers.currentVoters();
-        current.sort(leadership.orderOfSuccessors());
+        current.sort(leaderRole.orderOfSuccessors());
         return current;
     }
 
     private Wait handOver(Report successor) {
-        if (!sealing.isAppending() && !leadership.hasJustFailed(successor)) {
+        if (!sealing.isAppending() && !leaderRole.hasJustFailed(successor)) {
             handingOver = true;
             actions.add(new Action.HandOver(successor.member()));
         }
@@ -278,7 +278,7 @@ final class LeaderTerm {
 
     void checkInvariants() {
         require(
-                !mayTakeCommands() || (state.decides() && leadership.hasCaughtUp()),
+                !mayTakeCommands() || (state.decides() && leaderRole.hasCaughtUp()),
                 "commands are taken only with the deciding build and its complete state");
     }
 }

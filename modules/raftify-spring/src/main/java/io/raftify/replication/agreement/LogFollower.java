@@ -15,7 +15,7 @@ final class LogFollower {
     private final Snapshots snapshots;
     private final WaitingWork waiting;
     private final Replacement replacement;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final List<Action> actions;
 
     /** A mark whose seal will not come, because the member has seen a later mark or term. */
@@ -30,20 +30,20 @@ final class LogFollower {
             Snapshots snapshots,
             WaitingWork waiting,
             Replacement replacement,
-            Leadership leadership,
+            LeaderRole leaderRole,
             List<Action> actions) {
         this.log = log;
         this.state = state;
         this.snapshots = snapshots;
         this.waiting = waiting;
         this.replacement = replacement;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
         this.actions = actions;
     }
 
     /** What the shell does with the next committed entry. */
     Next next() {
-        if (state.isStopped()) {
+        if (!state.isUsable()) {
             return Next.PASS_OVER;
         }
         if (mustWait()) {
@@ -55,7 +55,7 @@ final class LogFollower {
         boolean needsThisSeal = openMark == log.index() && openMark != overdueMark && waiting.needsSealedState();
         // Each command adds to the changes in memory, which only a snapshot releases. So no timeout ends this pause.
         // A leader must go on, because it writes the seal only when it has caught up.
-        boolean needsAnySeal = waiting.cannotStore() && !leadership.leads();
+        boolean needsAnySeal = waiting.cannotStore() && !leaderRole.leads();
         boolean pauses = openMark != 0 && openMark != cancelledMark && (needsThisSeal || needsAnySeal);
         return pauses ? Next.LOOK_AHEAD : Next.APPLY;
     }
@@ -65,13 +65,13 @@ final class LogFollower {
     }
 
     void apply(Event.Applied applied) {
-        require(!state.isStopped() && !mustWait(), "the shell applies an entry only if next() allows it");
+        require(state.isUsable() && !mustWait(), "the shell applies an entry only if next() allows it");
         state.apply(applied);
         read(applied.entry());
     }
 
     void passOver(Entry entry) {
-        require(state.isStopped(), "only a member without a usable state passes over entries");
+        require(!state.isUsable(), "only a member without a usable state passes over entries");
         read(entry);
     }
 
@@ -94,12 +94,12 @@ final class LogFollower {
         if (cancelsOpenMark(entry)) {
             state.forgetMark();
         }
-        LeaderTerm term = leadership.term();
+        LeaderTerm term = leaderRole.term();
         if (term != null && !log.isRepetition(entry)) {
             term.committed(entry);
         }
         log.read(entry);
-        if (entry.content() instanceof Mark && !state.isStopped()) {
+        if (entry.content() instanceof Mark && state.isUsable()) {
             actions.add(new Action.Capture(log.index()));
         } else if (entry.content() instanceof Seal seal && seal.mark() == log.openMark()) {
             receive(seal);
@@ -107,7 +107,7 @@ final class LogFollower {
     }
 
     void capture(Event.Captured digest) {
-        if (digest.mark() == log.openMark() && !state.isStopped()) {
+        if (digest.mark() == log.openMark() && state.isUsable()) {
             state.capture(digest.digest());
             Seal early = state.earlySeal();
             if (early != null) {
@@ -118,20 +118,20 @@ final class LogFollower {
 
     private void receive(Seal seal) {
         Digest own = state.captured();
-        if (own == null && !state.isStopped()) {
+        if (own == null && state.isUsable()) {
             state.awaitDigestFor(seal);
             return;
         }
         boolean isSwitch = log.seal(seal);
         if (isSwitch) {
-            leadership.switched();
+            leaderRole.switched();
             snapshots.switched(log.deciding() == state.build());
         }
         state.endDispute();
         state.forgetMark();
         replacement.sealed();
-        if (own != null && !state.isStopped()) {
-            state.compare(own, seal, leadership.leadsTermOfLog());
+        if (own != null && state.isUsable()) {
+            state.compare(own, seal, leaderRole.leadsTermOfLog());
         }
     }
 

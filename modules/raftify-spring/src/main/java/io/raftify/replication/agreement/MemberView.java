@@ -9,7 +9,7 @@ record MemberView(
         OwnOutcomes outcomes,
         Snapshots snapshots,
         Peers peers,
-        Leadership leadership,
+        LeaderRole leaderRole,
         Gate gate,
         Claims claims,
         SealRequest sealRequest,

@@ -87,9 +87,9 @@ final class OwnState {
         return standing == CONFIRMED;
     }
 
-    /** Whether the member has no usable state. */
-    boolean isStopped() {
-        return standing == COPYING || standing == FORWARDING;
+    /** Whether the member has a state to which it can apply entries. */
+    boolean isUsable() {
+        return standing != COPYING && standing != FORWARDING;
     }
 
     long confirmedThrough() {
@@ -374,7 +374,7 @@ final class OwnState {
 
     /** The state that was just loaded has never passed the gate. */
     void doubtLoaded() {
-        if (!isStopped()) {
+        if (isUsable()) {
             doubtAll(log.index());
             snapshots.invalidate();
         }
@@ -384,7 +384,7 @@ final class OwnState {
         require(
                 standing != CONFIRMED || confirmedThrough == log.index(),
                 "a confirmed state is confirmed up to the last entry");
-        require(!isStopped() || confirmedThrough < 0, "nothing passes the gate of a member without a usable state");
+        require(isUsable() || confirmedThrough < 0, "nothing passes the gate of a member without a usable state");
         require(standing != CONFIRMED || !wasReducedByOtherBuild(), "a loss is confirmed only for its build");
         require(log.openMark() != 0 || (captured == null && earlySeal == null), "a digest belongs to the open mark");
     }

@@ -14,7 +14,7 @@ final class Replacement {
     private final Snapshots snapshots;
     private final Promises promises;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final Ticks ticks;
     private final List<Action> actions;
     private final CopyAttempts attempts = new CopyAttempts();
@@ -30,7 +30,7 @@ final class Replacement {
             Snapshots snapshots,
             Promises promises,
             Peers peers,
-            Leadership leadership,
+            LeaderRole leaderRole,
             Ticks ticks,
             List<Action> actions) {
         this.log = log;
@@ -38,7 +38,7 @@ final class Replacement {
         this.snapshots = snapshots;
         this.promises = promises;
         this.peers = peers;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
         this.ticks = ticks;
         this.actions = actions;
     }
@@ -75,7 +75,7 @@ final class Replacement {
 
     /** A copy stalls the commands of its source, so a follower is preferred while the leader takes commands. */
     private Comparator<Report> bestSourceFirst() {
-        boolean serves = leadership.waitsFor() == Wait.NOTHING;
+        boolean serves = leaderRole.waitsFor() == Wait.NOTHING;
         return Comparator.comparing((Report peer) -> peers.isStalled(peer.member()))
                 .thenComparing(peer -> peer.build() != log.deciding())
                 .thenComparing(this::isFollowerNotWorthWaitingFor)
@@ -112,7 +112,7 @@ final class Replacement {
 
     void trust(long through) {
         state.trust(through);
-        if (state.isStopped()) {
+        if (!state.isUsable()) {
             // No copy is requested in between, because it would replace the state that the operator has chosen.
             awaitsCopy = true;
             reloading = true;

@@ -11,7 +11,7 @@ final class SealRequest {
     private final Gate gate;
     private final WaitingWork waiting;
     private final Replacement replacement;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
 
     SealRequest(
             OwnState state,
@@ -20,24 +20,24 @@ final class SealRequest {
             Gate gate,
             WaitingWork waiting,
             Replacement replacement,
-            Leadership leadership) {
+            LeaderRole leaderRole) {
         this.state = state;
         this.outcomes = outcomes;
         this.promises = promises;
         this.gate = gate;
         this.waiting = waiting;
         this.replacement = replacement;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
     }
 
     boolean isNeeded() {
-        if (state.isStopped()) {
+        if (!state.isUsable()) {
             return replacement.wantsSeal();
         }
         boolean urgent =
-                !state.isPrepared() || leadership.waitsFor() == Wait.SWITCH || outcomes.hasUnsettledContradiction();
+                !state.isPrepared() || leaderRole.waitsFor() == Wait.SWITCH || outcomes.hasUnsettledContradiction();
         boolean bound =
-                state.isConfirmed() && !promises.mayHaveForgotten() && gate.withholds() && leadership.isCurrent();
+                state.isConfirmed() && !promises.mayHaveForgotten() && gate.withholds() && leaderRole.isCurrent();
         return waiting.needsSealedState() || bound || (state.standing() == UNCONFIRMED && urgent);
     }
 }

@@ -30,7 +30,7 @@ final class Sealing {
     private final OwnState state;
     private final OwnOutcomes outcomes;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final Gate gate;
     private final Claims claims;
     private final SealRequest sealRequest;
@@ -52,7 +52,7 @@ final class Sealing {
         this.state = member.state();
         this.outcomes = member.outcomes();
         this.peers = member.peers();
-        this.leadership = member.leadership();
+        this.leaderRole = member.leaderRole();
         this.gate = member.gate();
         this.claims = member.claims();
         this.sealRequest = member.sealRequest();
@@ -104,7 +104,7 @@ final class Sealing {
     }
 
     private boolean isRequested() {
-        return leadership.isComparisonDue() || peers.anyWantsSeal() || sealRequest.isNeeded();
+        return leaderRole.isComparisonDue() || peers.anyWantsSeal() || sealRequest.isNeeded();
     }
 
     /** The leader seals unless the voters against it, together with those that have not voted yet, could be a quorum. */
@@ -198,7 +198,7 @@ final class Sealing {
     }
 
     private void appendMark(boolean hold) {
-        leadership.comparisonBegins();
+        leaderRole.comparisonBegins();
         quiet = true;
         append(new Mark(hold));
     }

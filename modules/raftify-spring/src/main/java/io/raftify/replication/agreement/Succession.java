@@ -16,20 +16,20 @@ final class Succession {
     private final OwnState state;
     private final Peers peers;
     private final Claims claims;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
 
-    Succession(LogPosition log, OwnState state, Peers peers, Claims claims, Leadership leadership) {
+    Succession(LogPosition log, OwnState state, Peers peers, Claims claims, LeaderRole leaderRole) {
         this.log = log;
         this.state = state;
         this.peers = peers;
         this.claims = claims;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
     }
 
     boolean canContinueWithout(Collection<String> members) {
-        LeaderTerm term = leadership.term();
+        LeaderTerm term = leaderRole.term();
         // Only reports from a successor's term tell what has become of the last commands of a former leader.
-        if (term != null ? !leadership.hasCaughtUp() : !leadership.knowsSuccessor()) {
+        if (term != null ? !leaderRole.hasCaughtUp() : !leaderRole.knowsSuccessor()) {
             return false;
         }
         // While this leader could still take a command, no report tells whether its successor will have the state.
@@ -48,7 +48,7 @@ final class Succession {
                     ? voter.sealedMark() == log.sealedMark()
                     : term != null || voter.waitsFor() != null || voter.build() == log.deciding();
             // A member that could not read its snapshot does not know which builds were replaced.
-            boolean needsQuorum = state.isStopped() ? voter.build() != log.deciding() : log.isReplaced(voter.build());
+            boolean needsQuorum = !state.isUsable() ? voter.build() != log.deciding() : log.isReplaced(voter.build());
             boolean mayLead = !needsQuorum || 2L * count(staying, other -> other.build() == voter.build()) > remaining;
             if (voter.standing() == CONFIRMED && keepsUp && mayLead) {
                 return true;
@@ -88,6 +88,6 @@ final class Succession {
 
     boolean maySucceedLeader() {
         boolean maySwitch = state.isConfirmed() && peers.quorumRuns(state.build());
-        return !leadership.isLeaving() && (mayTransferTo(peers.self()) || maySwitch || claims.mayContinueHeldState());
+        return !leaderRole.isLeaving() && (mayTransferTo(peers.self()) || maySwitch || claims.mayContinueHeldState());
     }
 }

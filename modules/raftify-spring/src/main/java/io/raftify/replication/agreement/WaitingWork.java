@@ -14,7 +14,7 @@ final class WaitingWork {
     private final Snapshots snapshots;
     private final Gate gate;
     private final Peers peers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private final List<Action> actions;
 
     private boolean readerWaits;
@@ -28,14 +28,14 @@ final class WaitingWork {
             Snapshots snapshots,
             Gate gate,
             Peers peers,
-            Leadership leadership,
+            LeaderRole leaderRole,
             List<Action> actions) {
         this.log = log;
         this.state = state;
         this.snapshots = snapshots;
         this.gate = gate;
         this.peers = peers;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
         this.actions = actions;
     }
 
@@ -64,14 +64,14 @@ final class WaitingWork {
 
     /** Lets out whatever may pass the gate now. */
     void serve() {
-        if (state.isStopped()) {
+        if (!state.isUsable()) {
             copyRequests.keySet().forEach(peer -> actions.add(new Action.RefuseCopy(peer)));
             copyRequests.clear();
         }
         if (state.isConfirmed() && snapshots.isOutdated() && isSnapshotNeededForSwitch()) {
             snapshots.request();
         }
-        if (snapshots.isOwed() && leadership.isCurrent()) {
+        if (snapshots.isOwed() && leaderRole.isCurrent()) {
             snapshots.requestOwed(state.isConfirmed());
         }
         if (readerWaits && gate.mayServeReaders()) {
@@ -102,12 +102,12 @@ final class WaitingWork {
     private boolean isSnapshotNeededForSwitch() {
         // The leader of the old build counts only the voters of the next one, and its snapshot would lengthen the
         // pause.
-        if (leadership.waitsFor() != Wait.SWITCH || (leadership.leads() && state.decides())) {
+        if (leaderRole.waitsFor() != Wait.SWITCH || (leaderRole.leads() && state.decides())) {
             return false;
         }
         Report leader = peers.leader();
         boolean accepted =
-                leadership.leads() || (leader != null && leader.preparation().rehearses());
+                leaderRole.leads() || (leader != null && leader.preparation().rehearses());
         return !(accepted && state.replays() && peers.quorumRuns(state.build()));
     }
 }

@@ -146,9 +146,9 @@ public final class Deployment implements Referee, AutoCloseable {
 
     /** The property names the last command, and the seals after that command are in the log too. */
     private void trustReplay(Shell shell, long snapshotIndex) {
-        if (acceptThrough > snapshotIndex && !caughtUp && !shell.isStopped()) {
+        if (acceptThrough > snapshotIndex && !caughtUp && shell.hasUsableState()) {
             shell.step(new Event.Trusted(Math.max(acceptThrough, shell.member.storedIndex())));
-        } else if (acceptThrough > 0 && !shell.isStopped()) {
+        } else if (acceptThrough > 0 && shell.hasUsableState()) {
             shell.step(new Event.Trusted(0));
         }
     }
@@ -190,13 +190,15 @@ public final class Deployment implements Referee, AutoCloseable {
         Watch watch = watch();
         SteppingAside steppingAside = run().steppingAside;
         shell.member.betweenEntries(() -> {
-            if (shell.company().earlierRelease()) {
+            if (shell.company().lacksAgreement()) {
                 command().stopIfDoubted();
             }
             String diverged = divergence.reason();
             // A repair starts the member with an empty log, and the verdict stays until a snapshot replaces the old
             // state.
-            if (diverged != null && !shell.isStopped() && shell.rules().report().index() > 0) {
+            if (diverged != null
+                    && shell.hasUsableState()
+                    && shell.rules().report().index() > 0) {
                 shell.fail(Cause.DIVERGED, diverged);
             }
             watch.look();
@@ -310,13 +312,13 @@ public final class Deployment implements Referee, AutoCloseable {
     public void skipped(Logged logged) {
         Shell shell = shell();
         Entry entry = shell.reader.skipped(logged);
-        shell.read(entry, shell.isStopped() ? new Event.PassedOver(entry) : new Event.Foreseen(entry));
+        shell.read(entry, shell.hasUsableState() ? new Event.Foreseen(entry) : new Event.PassedOver(entry));
     }
 
     @Override
     public boolean trust(long through) {
         Shell shell = shell();
-        boolean needed = shell.isStopped()
+        boolean needed = !shell.hasUsableState()
                 ? state.refusal() == null && !shell.copier.isStateWhole() && (mode() == Mode.OFF)
                 : shell.rules().standing() == Standing.UNCONFIRMED && isStranded();
         if (needed) {
@@ -335,7 +337,7 @@ public final class Deployment implements Referee, AutoCloseable {
     /** What a snapshot or a copy of the current state carries; null beside a member of an earlier release. */
     public @Nullable Supplier<StoredSummary> describe() {
         Shell shell = shell();
-        return shell.company().earlierRelease() ? null : shell.digests.describe(shell.ask(Agreement::summary));
+        return shell.company().lacksAgreement() ? null : shell.digests.describe(shell.ask(Agreement::summary));
     }
 
     /** The state is about to be replaced. */
@@ -391,12 +393,12 @@ public final class Deployment implements Referee, AutoCloseable {
 
     @Override
     public boolean maySnapshot() {
-        return !shell().isDoubted() && (isBesideEarlierRelease() || shell().ask(Agreement::mayStore));
+        return !shell().isDoubted() && (hasPeerWithoutAgreement() || shell().ask(Agreement::mayStore));
     }
 
     @Override
     public CompletableFuture<?> pendingComparison() {
-        boolean routine = !shell().company().alone() && !isBesideEarlierRelease() && !isUnderWay();
+        boolean routine = !shell().company().alone() && !hasPeerWithoutAgreement() && !isUnderWay();
         return routine && !watch().isLeaving() ? watch().pendingComparison() : CompletableFuture.completedFuture(null);
     }
 
@@ -420,7 +422,7 @@ public final class Deployment implements Referee, AutoCloseable {
     public void copyRequested(String peer, long atLeast, Consumer<Boolean> answer) {
         Shell shell = shell();
         shell.post(() -> {
-            if (shell.company().earlierRelease() || state.refusal() != null) {
+            if (shell.company().lacksAgreement() || state.refusal() != null) {
                 answer.accept(false);
             } else {
                 shell.copyRequested(peer, atLeast, answer);
@@ -446,7 +448,7 @@ public final class Deployment implements Referee, AutoCloseable {
     /** Asks for a routine comparison. Returns false if the members do not compare by marks now. */
     public boolean requestMark() {
         Peers.Company company = shell().company();
-        boolean marks = !company.alone() && !company.earlierRelease();
+        boolean marks = !company.alone() && !company.lacksAgreement();
         if (marks) {
             watch().comparisonDue(true);
             watching.wake();
@@ -454,9 +456,9 @@ public final class Deployment implements Referee, AutoCloseable {
         return marks;
     }
 
-    /** Whether the members vote on announced digests, because one of them runs an earlier release. */
-    public boolean isBesideEarlierRelease() {
-        return shell().company().earlierRelease();
+    /** Whether the members vote on announced digests, because one of them lacks the agreement protocol. */
+    public boolean hasPeerWithoutAgreement() {
+        return shell().company().lacksAgreement();
     }
 
     /** See {@link Watch#isUndecided}. */
@@ -477,7 +479,7 @@ public final class Deployment implements Referee, AutoCloseable {
         if (isBetweenPreviews()) {
             return "it takes no commands, because " + BETWEEN_PREVIEWS;
         }
-        if ((shell.company().earlierRelease() && !shell.isDoubted())
+        if ((shell.company().lacksAgreement() && !shell.isDoubted())
                 || (shell.takesCommands() && shell.ledTerm() == term)) {
             return null;
         }
@@ -629,7 +631,7 @@ public final class Deployment implements Referee, AutoCloseable {
     public boolean holdsReadiness() {
         caughtUp = true;
         watch().caughtUp();
-        if (!wasReady && (isBesideEarlierRelease() || shell().ask(Agreement::isReady))) {
+        if (!wasReady && (hasPeerWithoutAgreement() || shell().ask(Agreement::isReady))) {
             wasReady = true;
         }
         return !wasReady;

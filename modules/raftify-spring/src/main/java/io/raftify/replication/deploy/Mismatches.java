@@ -75,7 +75,7 @@ public final class Mismatches {
 
     /** This member's state is wrong. Returns whether it may copy; otherwise it stops serving. Called between entries. */
     boolean found(Mismatch mismatch, String reason, boolean otherBuild, Peers.Company company) {
-        boolean copies = otherBuild ? company.standbys() : settings.copiesWithinBuild() && !company.earlierRelease();
+        boolean copies = otherBuild ? company.standbys() : settings.copiesWithinBuild() && !company.lacksAgreement();
         if (company.alone() || (copies && otherBuild)) {
             // A member without peers parks, and another start with the earlier build continues.
             return true;

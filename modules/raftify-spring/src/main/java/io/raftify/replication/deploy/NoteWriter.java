@@ -35,7 +35,7 @@ final class NoteWriter {
     }
 
     private static LeaderNote noteOf(Content content) {
-        if (content.company.earlierRelease()) {
+        if (content.company.lacksAgreement()) {
             // Without the flag, this note is empty.
             return LeaderNote.newBuilder()
                     .setBesidePreview5(content.company.preview5())

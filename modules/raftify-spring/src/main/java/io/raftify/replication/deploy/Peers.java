@@ -109,7 +109,7 @@ final class Peers {
         return last == null ? StandingReport.getDefaultInstance() : last.report;
     }
 
-    boolean knowsEarlierRelease() {
+    boolean knowsPeerWithoutAgreement() {
         return reports().values().stream().anyMatch(report -> report.getBuild() == 0);
     }
 
@@ -123,7 +123,7 @@ final class Peers {
 
     /** What the reports say about the cluster as a whole. */
     Company company(long build) {
-        boolean earlierRelease = false;
+        boolean lacksAgreement = false;
         boolean preview5 = false;
         boolean preview6 = false;
         boolean otherBuild = false;
@@ -132,22 +132,23 @@ final class Peers {
             StandingReport report = peer.getValue();
             // After a restart, only the running peers can tell this member of an older member that is down.
             boolean running = !isSilent(peer.getKey());
-            earlierRelease |= report.getBuild() == 0 || (running && report.getKnowsEarlierRelease());
+            lacksAgreement |= report.getBuild() == 0 || (running && report.getKnowsEarlierRelease());
             preview5 |= runsPreview5(peer.getKey(), report) || (running && report.getKnowsPreview5());
             preview6 |= report.getBuild() != 0 && !report.hasPreparation();
             otherBuild |= report.getBuild() != 0 && report.getBuild() != build;
             allMayStandBy &= report.getMayStandBy();
         }
         boolean alone = member.peers().isEmpty();
-        boolean standbys = allMayStandBy && !alone && !earlierRelease;
-        return new Company(alone, earlierRelease, preview5, preview6, otherBuild, standbys);
+        boolean standbys = allMayStandBy && !alone && !lacksAgreement;
+        return new Company(alone, lacksAgreement, preview5, preview6, otherBuild, standbys);
     }
 
     /**
      * The other members, as far as they have been heard.
      *
      * @param alone whether there are none
-     * @param earlierRelease whether one of them does not know these rules. The members then vote on their digests instead
+     * @param lacksAgreement whether one of them runs a release without the agreement protocol. The members then vote on their
+     *     digests instead
      * @param preview5 whether one of them runs preview 5, which is such a release
      * @param preview6 whether one of them runs preview 6
      * @param otherBuild whether one of them runs another build
@@ -155,7 +156,7 @@ final class Peers {
      */
     record Company(
             boolean alone,
-            boolean earlierRelease,
+            boolean lacksAgreement,
             boolean preview5,
             boolean preview6,
             boolean otherBuild,

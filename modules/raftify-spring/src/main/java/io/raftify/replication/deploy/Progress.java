@@ -34,7 +34,7 @@ record Progress(
         reports.put(shell.member.self(), shell.report());
         reports.values().removeIf(report -> report.getBuild() == 0);
         // An earlier release computes other ids for the same application, and its members report none.
-        long deciding = shell.company().earlierRelease() ? Agreement.NONE : shell.ask(Agreement::deciding);
+        long deciding = shell.company().lacksAgreement() ? Agreement.NONE : shell.ask(Agreement::deciding);
         String leader = shell.member.leader();
         if (deciding == Agreement.NONE && leader != null) {
             deciding = reports.getOrDefault(leader, StandingReport.getDefaultInstance())

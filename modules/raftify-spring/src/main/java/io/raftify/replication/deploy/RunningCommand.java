@@ -57,7 +57,7 @@ public final class RunningCommand {
         if (command.build() == Agreement.NONE && stopIfDoubted()) {
             throw new UnsupportedEntryException(String.valueOf(divergence.reason()));
         }
-        if (!shell.company().earlierRelease() && !shell.rules().staysOpenAfter(command)) {
+        if (!shell.company().lacksAgreement() && !shell.rules().staysOpenAfter(command)) {
             shell.closeGate();
         }
         if (isOfOtherBuild()) {
@@ -69,7 +69,7 @@ public final class RunningCommand {
     /** The name of the running command is known. It has not changed the state yet. */
     public void named(String command) {
         Distrust distrust = distrusted.get(command);
-        if (distrust != null && !shell.company().earlierRelease()) {
+        if (distrust != null && !shell.company().lacksAgreement()) {
             boolean erratic = shell.reader.distrust(command, distrust == Distrust.ALWAYS && !state.isLarge());
             Gate gate = exposure.gate();
             if (erratic && shell.ledTerm() == 0) {
@@ -95,7 +95,7 @@ public final class RunningCommand {
 
     /** Whether the running command may be what callers are told, so that the replay record keeps it. */
     public boolean counts() {
-        return shell.company().earlierRelease()
+        return shell.company().lacksAgreement()
                 || shell.company().alone()
                 || decider() == Agreement.NONE
                 || (!isOfOtherBuild() && shell.rules().standing() == Standing.CONFIRMED);

@@ -190,7 +190,7 @@ final class Shell {
     StandingReport report() {
         return Messages.write(ask(Agreement::report))
                 .setMayStandBy(peers.mayStandBy())
-                .setKnowsEarlierRelease(peers.knowsEarlierRelease())
+                .setKnowsEarlierRelease(peers.knowsPeerWithoutAgreement())
                 .setKnowsPreview5(peers.knowsPreview5())
                 .setStandsBy(copier.standsBy())
                 .setObstacle(copier.announcedObstacle())
@@ -205,12 +205,12 @@ final class Shell {
         return rules;
     }
 
-    boolean isStopped() {
-        return rules.standing() == Standing.COPYING || rules.standing() == Standing.FORWARDING;
+    boolean hasUsableState() {
+        return rules.standing() != Standing.COPYING && rules.standing() != Standing.FORWARDING;
     }
 
     Referee.Next next() {
-        if (!isStopped() && (pinned || exposure.holdsEntries())) {
+        if (hasUsableState() && (pinned || exposure.holdsEntries())) {
             return Referee.Next.WAIT;
         }
         return switch (rules.next()) {
@@ -252,16 +252,16 @@ final class Shell {
 
     void step(Event event) {
         Standing before = rules.standing();
-        boolean wasStopped = isStopped();
+        boolean hadUsableState = hasUsableState();
         List<Action> actions;
         synchronized (rules) {
             actions = rules.step(event);
         }
         boolean sealed = rules.lastSeal().mark() != sealedMark && !(event instanceof Event.Resumed);
         sealedMark = rules.lastSeal().mark();
-        if (!wasStopped && isStopped()) {
+        if (hadUsableState && !hasUsableState()) {
             stopped(event, sealed);
-        } else if (sealed && !isStopped() && digests.sealed(rules.lastSeal()) && ledTerm == 0) {
+        } else if (sealed && hasUsableState() && digests.sealed(rules.lastSeal()) && ledTerm == 0) {
             reader.matched(sealedMark);
         }
         if (rules.standing() == Standing.CONFIRMED) {
@@ -283,10 +283,10 @@ final class Shell {
     private void publish() {
         wait = rules.waitsFor();
         takesCommands = rules.mayTakeCommands() && !doubted;
-        if (isStopped() || doubted) {
+        if (!hasUsableState() || doubted) {
             exposure.set(
                     new Gate(-1, false, copier.isStateWhole() && exposure.gate().stale()));
-        } else if (company.earlierRelease() || rules.mayServeReaders()) {
+        } else if (company.lacksAgreement() || rules.mayServeReaders()) {
             exposure.set(Gate.OPEN);
         } else if (rules.mayExposeState()) {
             exposure.set(new Gate(Long.MAX_VALUE, false, true));
@@ -358,7 +358,7 @@ final class Shell {
         doubted = restored.doubted;
         load(new Event.Loaded(
                 summary, otherWriter ? StateDigest.of(stored.getWritten()) : loaded, loaded, restored.copy));
-        digests.loaded(summary, restored.copy || isStopped());
+        digests.loaded(summary, restored.copy || !hasUsableState());
 
         if (restored.doubted) {
             step(new Event.Doubted());
@@ -367,10 +367,10 @@ final class Shell {
             snapshotInDoubt = restored.doubted || stored.getLoss().getDiscards();
         }
         if (restored.doubted
-                || (isStopped() && (restored.copy || stored.getLoss().getDiscards()))) {
+                || (!hasUsableState() && (restored.copy || stored.getLoss().getDiscards()))) {
             digests.forget();
         }
-        if (!isStopped()) {
+        if (hasUsableState()) {
             copier.loaded(restored.copy);
         } else if (!restored.copy) {
             copier.stopped(Cause.OTHER_BUILD, "another build has converted the state in its snapshot");
@@ -495,7 +495,7 @@ final class Shell {
                     if (failure == null) {
                         digests.captured(mark, lastCommand, digest);
                         step(new Event.Captured(mark, digest));
-                    } else if (!isStopped()) {
+                    } else if (hasUsableState()) {
                         // The member would wait for this digest forever, and so would every seal that it has to write.
                         log.error("The digest at entry {} has failed, so this member copies its state", mark, failure);
                         fail(Cause.OWN_BUILD, "the digest of its state has failed, as its log shows");
@@ -591,7 +591,7 @@ final class Shell {
     private void stored(Summary summary) {
         storing = null;
         pinned = false;
-        snapshotInDoubt = (summary.loss() != null && state.discards()) || isStopped();
+        snapshotInDoubt = (summary.loss() != null && state.discards()) || !hasUsableState();
         step(new Event.Stored(summary));
     }
 

@@ -149,7 +149,7 @@ final class StateCopier {
         return now != null
                 && switch (now.cause) {
                     case OTHER_BUILD, UNREADABLE_SNAPSHOT -> company.standbys();
-                    case OWN_BUILD -> !company.alone() && !company.earlierRelease();
+                    case OWN_BUILD -> !company.alone() && !company.lacksAgreement();
                     case UNKNOWN_ENTRY, DIVERGED -> false;
                 };
     }
@@ -259,7 +259,7 @@ final class StateCopier {
     /** The member may have received a snapshot meanwhile. */
     private void failed(Supplier<Event> event) {
         shell.post(() -> {
-            if (shell.isStopped()) {
+            if (!shell.hasUsableState()) {
                 shell.step(event.get());
             }
         });

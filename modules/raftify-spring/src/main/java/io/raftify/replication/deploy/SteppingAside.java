@@ -79,7 +79,7 @@ final class SteppingAside {
 
     /** See {@link io.raftify.node.StallReferee#mayTakeOver}. */
     boolean mayTakeOver() {
-        return !shell.company().earlierRelease() && !shell.isDoubted() && shell.ask(Agreement::maySucceedLeader);
+        return !shell.company().lacksAgreement() && !shell.isDoubted() && shell.ask(Agreement::maySucceedLeader);
     }
 
     /** See {@link io.raftify.node.StallReferee#compareWith}. */
@@ -145,7 +145,7 @@ final class SteppingAside {
             return;
         }
         boolean sealed = lastOwnErratic <= shell.rules().lastSeal().mark();
-        if (sealed || shell.ledTerm() > asideIn || shell.company().earlierRelease()) {
+        if (sealed || shell.ledTerm() > asideIn || shell.company().lacksAgreement()) {
             asideIn = 0;
             fence.open();
         }

@@ -168,7 +168,7 @@ final class Watch {
             shell.step(new Event.Voters(voters.stream().sorted().toList()));
         }
         hearPeers();
-        long term = company.earlierRelease() ? 0 : electedTerm;
+        long term = company.lacksAgreement() ? 0 : electedTerm;
         if (term != shell.ledTerm()) {
             shell.lead(term);
             shell.peers.repeatSilence();

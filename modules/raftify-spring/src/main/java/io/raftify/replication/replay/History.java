@@ -361,7 +361,7 @@ public final class History {
     /** No command has followed the one at this index for a moment. */
     public void idle(long index) {
         if (check == null && counts) {
-            if (deployments.test(Deployment::isBesideEarlierRelease)) {
+            if (deployments.test(Deployment::hasPeerWithoutAgreement)) {
                 sampler.forgetMark();
             }
             sampler.announce(index);

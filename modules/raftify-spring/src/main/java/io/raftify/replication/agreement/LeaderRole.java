@@ -4,7 +4,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /** Whether this member leads, and what it remembers about leading from one {@link LeaderTerm} to the next. */
-final class Leadership {
+final class LeaderRole {
 
     /** A voter that could not lead is not asked again for this part of an election timeout. */
     private static final int HAND_OVERS_PER_TIMEOUT = 4;
@@ -24,7 +24,7 @@ final class Leadership {
     private boolean comparisonDue;
     private boolean leaving;
 
-    Leadership(LogPosition log, Peers peers, Ticks ticks) {
+    LeaderRole(LogPosition log, Peers peers, Ticks ticks) {
         this.log = log;
         this.peers = peers;
         this.ticks = ticks;
