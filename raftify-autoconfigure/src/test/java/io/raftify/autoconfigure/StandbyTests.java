@@ -177,7 +177,7 @@ class StandbyTests {
         till(leader).pay("above the limit", 100, null);
 
         await().atMost(DEADLINE).untilAsserted(() -> assertThat(output).contains("it cannot copy the state ("));
-        assertThat(output).contains("it cannot copy the state (" + tables);
+        assertThat(output).contains("it cannot copy the state (java.nio.file.FileAlreadyExistsException: " + tables);
         Files.delete(tables);
         await().atMost(DEADLINE).ignoreExceptions().until(() -> queries(first).localTotal() == 100);
     }

@@ -8,7 +8,7 @@ import io.raftify.replication.agreement.Event;
 import io.raftify.replication.agreement.Standing;
 import io.raftify.replication.agreement.Wait;
 import java.io.IOException;
-import java.util.Objects;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -246,14 +246,19 @@ final class StateCopier {
         } catch (IOException | RuntimeException failed) {
             log.debug("No copy of the state of {}", peer, failed);
             failingSince = failure == null ? start : failingSince;
-            // The message names the peer if the failure is the peer's.
-            failure = Objects.requireNonNullElse(failed.getMessage(), failed.toString());
+            failure = describe(failed);
             notBefore = System.nanoTime() + (isBlocked() ? pauseAfter(start) : RETRY_NANOS);
             failed(Event.CopyFailed::new);
         } finally {
             copyingSince = null;
         }
         routineAt = System.nanoTime() + pauseAfter(start);
+    }
+
+    /** A failed call already names the peer. The message of a file's exception may be only its path. */
+    private static String describe(Exception failure) {
+        String message = failure.getMessage();
+        return message == null || failure instanceof FileSystemException ? failure.toString() : message;
     }
 
     /** The member may have received a snapshot meanwhile. */
