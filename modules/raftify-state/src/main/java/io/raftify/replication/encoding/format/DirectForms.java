@@ -72,13 +72,15 @@ final class DirectForms {
         DirectForm.expect(!fields.isEmpty() && fields.equals(ClassModel.of(raw).components()));
         DirectForm.expect(writtenNames(type)
                 .equals(fields.stream().map(ClassModel::storedName).toList()));
-        // Jackson calls the constructor again if a later part is unusual, so it must have no other effect.
-        DirectForm.expect(ConstructorCode.conditionsOf(layout.constructor(), fields) != null
-                && layout.constructor().trySetAccessible());
+        // Jackson calls the constructor again if a later part is unusual. A run that returns must have no other effect.
+        List<ConstructorCode.Condition> conditions =
+                DirectForm.present(ConstructorCode.conditionsOf(layout.constructor(), fields));
+        DirectForm.expect(layout.constructor().trySetAccessible());
 
         List<Component> components = new ArrayList<>();
-        for (Property property : layout.arguments()) {
-            components.add(new Component(property.field(), of(property.type())));
+        for (int i = 0; i < fields.size(); i++) {
+            DirectForm form = of(layout.arguments().get(i).type());
+            components.add(new Component(fields.get(i), form, conditions.get(i)));
         }
         return new OfRecord(layout.constructor(), components);
     }
@@ -140,13 +142,13 @@ final class DirectForms {
         final byte[] encodedName;
         final boolean nullable;
 
-        Component(Field field, DirectForm form) throws UnusualException {
+        Component(Field field, DirectForm form, ConstructorCode.Condition condition) throws UnusualException {
             DirectOutput name = new DirectOutput();
             name.text(ClassModel.storedName(field));
             this.field = field;
             this.form = form;
             this.encodedName = name.toByteArray();
-            this.nullable = !field.getType().isPrimitive();
+            this.nullable = !field.getType().isPrimitive() && condition == ConstructorCode.Condition.NONE;
         }
     }
 
