@@ -71,6 +71,7 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
      * </pre>
      *
      * <p>A primitive matches its wrapper. A null component matches only null, and a text matches only the whole text.
+     * The key's constructor does not run. If it normalizes a component, such as a text to lower case, the prefix must do the same.
      *
      * @param prefix a record or immutable class with one or more components, which have the names, types and order of the key's first ones
      * @throws IllegalArgumentException if the prefix does not match the key's type. In a plain unit test, and while its bean is being
