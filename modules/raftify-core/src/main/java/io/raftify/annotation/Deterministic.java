@@ -80,8 +80,10 @@ public @interface Deterministic {
          * A command calls an {@linkplain ReplicatedCommand#atomic() atomic} command, but is not atomic itself or catches the exception.
          * Mark the calling method to suppress this.
          *
-         * <p>A handler counts as a catch if any path leads from it to a return. The check does not see a catch inside the JDK, as in a
-         * stage of a {@code CompletableFuture}. It can also miss a catch around a lambda that a method has returned or stored.
+         * <p>A handler counts as a catch if any path leads from it to a return, as with Kotlin's {@code runCatching}. It also counts as a
+         * catch to ignore the future of another bean's command, or to call {@code exceptionally} or {@code handle} on it. The check sees
+         * no other catch inside the JDK or a library. It can also miss a catch around a lambda or a future that a method has returned or
+         * stored.
          *
          * @since 0.1.0
          */

@@ -8,6 +8,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -35,6 +36,11 @@ final class NestedAtomicBeans {
                 throw new IllegalArgumentException("no item");
             }
             return rows.size();
+        }
+
+        @ReplicatedCommand(value = "orders.reserve", atomic = true)
+        public CompletableFuture<Integer> reserve(String item) {
+            return CompletableFuture.completedFuture(place(item));
         }
 
         @ReplicatedCommand("orders.cancel")
@@ -89,6 +95,35 @@ final class NestedAtomicBeans {
             } catch (RuntimeException refused) {
                 return false;
             }
+        }
+    }
+
+    /** The proxy puts the exception into a future, and these commands lose it there. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    static class Dropping extends Caller {
+
+        Dropping(Orders orders) {
+            super(orders);
+        }
+
+        @ReplicatedCommand(value = "dropping.direct", atomic = true)
+        public void direct(String item) {
+            orders.reserve(item);
+        }
+
+        @ReplicatedCommand(value = "dropping.reference", atomic = true)
+        public void reference(String item) {
+            List.of(item).forEach(orders::reserve);
+        }
+
+        @ReplicatedCommand(value = "dropping.stage", atomic = true)
+        public void stage(String item) {
+            orders.reserve(item).thenRun(log::clear);
+        }
+
+        @ReplicatedCommand(value = "dropping.recover", atomic = true)
+        public CompletableFuture<Integer> recover(String item) {
+            return orders.reserve(item).exceptionally(refused -> 0);
         }
     }
 
@@ -361,6 +396,23 @@ final class NestedAtomicBeans {
         @ReplicatedCommand(value = "correct.direct", atomic = true)
         public void direct(String item) {
             orders.place(item);
+        }
+
+        @ReplicatedCommand(value = "correct.earlier-handler", atomic = true)
+        public void earlierHandler(String item) {
+            try {
+                orders.place(item);
+                new Resource().close();
+            } catch (RuntimeException refused) {
+                throw refused;
+            } catch (Exception unclosed) {
+                log.add(unclosed.toString());
+            }
+        }
+
+        @ReplicatedCommand(value = "correct.returned-future", atomic = true)
+        public CompletableFuture<Integer> returnedFuture(String item) {
+            return orders.reserve(item).thenApply(count -> count + 1);
         }
 
         @ReplicatedCommand(value = "correct.helper", atomic = true)

@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.raftify.replication.NestedAtomicBeans.Books;
 import io.raftify.replication.NestedAtomicBeans.Catching;
 import io.raftify.replication.NestedAtomicBeans.Correct;
+import io.raftify.replication.NestedAtomicBeans.Dropping;
 import io.raftify.replication.NestedAtomicBeans.Orders;
 import io.raftify.replication.NestedAtomicBeans.Pens;
 import io.raftify.replication.NestedAtomicBeans.Plain;
 import io.raftify.replication.NestedAtomicBeans.Reviewed;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -48,6 +50,23 @@ class NestedAtomicTests {
 
         assertThat(pairsIn(output)).containsExactlyInAnyOrderElementsOf(pairsOfAllCommands(Catching.class));
         assertThat(output).doesNotContain(MAKE_ATOMIC);
+    }
+
+    @Test
+    void aFutureWhoseFailureIsDroppedCountsAsACatch(CapturedOutput output) {
+        context(Orders.class, Dropping.class, Correct.class).run(context -> {
+            assertThat(context.getBean(Correct.class).returnedFuture("")).failsWithin(Duration.ofMinutes(1));
+            assertThat(context.getBean(Orders.class).count()).isZero();
+            context.getBean(Dropping.class).direct("");
+            assertThat(context.getBean(Orders.class).count()).isEqualTo(1);
+        });
+
+        assertThat(pairsIn(output))
+                .containsExactlyInAnyOrder(
+                        "Orders.reserve(String) inside Dropping.direct(String)",
+                        "Orders.reserve(String) inside Dropping.reference(String)",
+                        "Orders.reserve(String) inside Dropping.stage(String)",
+                        "Orders.reserve(String) inside Dropping.recover(String)");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.raftify.replication.analysis;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.JumpInsnNode;
 import io.raftify.asm.tree.LookupSwitchInsnNode;
 import io.raftify.asm.tree.TableSwitchInsnNode;
@@ -15,10 +16,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 
 /**
@@ -33,6 +38,11 @@ final class Catches {
     /** An object of these types runs its callbacks only when it is used. */
     private static final Pattern LAZY_TYPES = Pattern.compile("Ljava/util/(stream|function)/|Lkotlin/sequences/");
 
+    private static final Set<String> FUTURE_TYPES =
+            Set.of(CompletableFuture.class.getName(), CompletionStage.class.getName());
+
+    private static final Pattern RECOVERY = Pattern.compile("java/util/concurrent/\\w+ (exceptionally|handle)");
+
     /** A call that takes a callback. The receiver counts as the first argument. */
     private record Use(Call call, int argument) {}
 
@@ -45,7 +55,35 @@ final class Catches {
 
     /** Whether a catch surrounds a call. If the instruction yields a callback, this examines the calls that can run the callback. */
     boolean surround(Site site) {
-        return known.computeIfAbsent(site, unused -> callsThatRun(site).anyMatch(this::isCaught));
+        return known.computeIfAbsent(
+                site, unused -> dropsFuture(site) || callsThatRun(site).anyMatch(this::isCaught));
+    }
+
+    /** A bean's proxy puts an exception into the future that it returns. A call on {@code this} passes no proxy. */
+    private static boolean dropsFuture(Site site) {
+        if (!(site instanceof Call call)
+                || !returnsFuture(call)
+                || call.isStatic()
+                || call.code().isThis(call.receiver())) {
+            return false;
+        }
+        if (call.instruction() instanceof InvokeDynamicInsnNode reference) {
+            return reference.bsmArgs[0] instanceof Type implemented
+                    && implemented.getReturnType().equals(Type.VOID_TYPE);
+        }
+        return Walk.stream(Stream.of(site), Catches::usesOfFailure).allMatch(Catches::returnsFuture);
+    }
+
+    /** The instructions that take a failed future, and do not recover from its failure. */
+    private static Stream<Site> usesOfFailure(Site future) {
+        return future.code().sites().stream()
+                .filter(use -> use.operands().stream().anyMatch(value -> value.insns.contains(future.instruction())))
+                .filter(use -> !(use instanceof Call stage && stage.is(RECOVERY)));
+    }
+
+    private static boolean returnsFuture(Site site) {
+        return site instanceof Call call
+                && FUTURE_TYPES.contains(Type.getReturnType(call.descriptor()).getClassName());
     }
 
     private Stream<Call> callsThatRun(Site site) {
@@ -82,29 +120,45 @@ final class Catches {
     }
 
     private boolean isCaught(Call call) {
-        Predicate<TryCatchBlockNode> matches = handler -> mayThrowTo(call, handler);
-        return Walk.stream(handlersOf(call, matches), instruction -> successors(instruction, matches))
+        return Walk.stream(handlersOf(call, call), instruction -> successors(instruction, call))
                 .anyMatch(Catches::isReturn);
     }
 
-    private static Stream<AbstractInsnNode> handlersOf(Site site, Predicate<TryCatchBlockNode> matches) {
-        return site.code().handlersAround(site.instruction()).filter(matches).map(block -> block.handler);
+    /** The handlers that an exception of the origin can reach from the site. The first handler that matches takes it. */
+    private Stream<AbstractInsnNode> handlersOf(Site site, Site origin) {
+        Signature unchecked = origin instanceof Call call ? calleeWithoutCheckedExceptions(call) : null;
+        List<AbstractInsnNode> reached = new ArrayList<>();
+        for (TryCatchBlockNode block :
+                site.code().handlersAround(site.instruction()).toList()) {
+            if (takesEveryException(block, unchecked != null)) {
+                reached.add(block.handler);
+                break;
+            }
+            if (unchecked == null
+                    || Classes.loadIfPresent(unchecked.owner(), block.type).noneMatch(Catches::isAlwaysChecked)) {
+                reached.add(block.handler);
+            }
+        }
+        return reached.stream();
     }
 
-    /** Java code throws a checked exception only if it declares one. Kotlin has no such rule. */
-    private boolean mayThrowTo(Call call, TryCatchBlockNode handler) {
+    private static boolean takesEveryException(TryCatchBlockNode handler, boolean onlyUnchecked) {
+        return handler.type == null
+                || handler.type.equals("java/lang/Throwable")
+                || handler.type.equals("java/lang/Exception")
+                || (onlyUnchecked && handler.type.equals("java/lang/RuntimeException"));
+    }
+
+    /** Java code throws a checked exception only if it declares one. Kotlin has no such rule. Returns null for any other callee. */
+    private @Nullable Signature calleeWithoutCheckedExceptions(Call call) {
         Signature called = reach.signature(call);
-        if (handler.type == null
-                || called == null
-                || call.code().isKotlin()
-                || KotlinDetector.isKotlinType(called.owner())) {
-            return true;
+        if (called == null || call.code().isKotlin() || KotlinDetector.isKotlinType(called.owner())) {
+            return null;
         }
         boolean declaresNothing = Classes.hierarchy(called.owner())
                 .flatMap(type -> Classes.declared(type, call.name() + call.descriptor()))
                 .anyMatch(method -> method.getExceptionTypes().length == 0);
-        return !declaresNothing
-                || Classes.loadIfPresent(called.owner(), handler.type).noneMatch(Catches::isAlwaysChecked);
+        return declaresNothing ? called : null;
     }
 
     private static boolean isAlwaysChecked(Class<?> type) {
@@ -113,17 +167,16 @@ final class Catches {
                 && !RuntimeException.class.isAssignableFrom(type);
     }
 
-    /** The instructions that can run next. The test accepts the handlers that match the original exception. */
-    private Stream<? extends AbstractInsnNode> successors(
-            AbstractInsnNode instruction, Predicate<TryCatchBlockNode> matches) {
+    /** The instructions that can run next, after the origin has thrown. */
+    private Stream<? extends AbstractInsnNode> successors(AbstractInsnNode instruction, Call origin) {
         Site site = reach.files().siteOf(instruction);
         if (site != null && site.opcode() == Opcodes.ATHROW) {
             // No instruction is the source of a caught exception.
             boolean rethrows = site.operand(0).insns.isEmpty();
-            return handlersOf(site, rethrows ? matches : any -> true);
+            return handlersOf(site, rethrows ? origin : site);
         }
         if (site instanceof Call call && alwaysThrows(call)) {
-            return handlersOf(call, handler -> mayThrowTo(call, handler));
+            return handlersOf(call, call);
         }
         if (instruction instanceof JumpInsnNode jump) {
             return jump.getOpcode() == Opcodes.GOTO ? Stream.of(jump.label) : Stream.of(jump.label, jump.getNext());

@@ -220,7 +220,7 @@ enum Cause {
             Kind.ATOMIC,
             "calls an atomic command inside one that catches its exception",
             "a rollback happens only if the exception leaves the outer command, so the inner one keeps its changes.",
-            "Let the exception leave an atomic outer command. To skip bad items, first check each item in a method that writes"
+            "Let the exception leave an atomic outer command, also from a future. To skip bad items, first check each item in a method that writes"
                     + " nothing, or send one command for each item."),
     LEAK(
             Kind.LOCAL_CHANGE,
