@@ -57,7 +57,7 @@ class KotlinTypeDescriptionsTests {
             "order as key" to SortedKeys.of(sorted, SortedSet::class.java, null),
             "widths" to listOf(size.valueWidth(), size.elementWidth()),
             "size" to size.of(value),
-            "checksum" to java.lang.Long.toHexString(ValueChecksum.append(1, value)),
+            "checksum" to java.lang.Long.toHexString(ValueChecksum.append(ValueChecksum.Sums(1, 1), value).former()),
         ).map { (aspect, description) -> "${field.name} | $aspect | $description" }
     }
 }
