@@ -42,7 +42,7 @@ public final class ShopBenchmark {
               --jfr              writes a flight recording for each member and job
               --jvm OPTION       for the members, after -Xmx1g and G1; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/shop)
-            If BENCHMARKS_BASELINE names a built checkout, Place also runs on that build. PostgreSQL is skipped if it is absent.
+            If BENCHMARKS_BASELINE names a built checkout, Place and Bestseller also run on that build. PostgreSQL is skipped if it is absent.
 
             benchmarks/run-shop layer [options]
               measures the time and the allocated bytes of each command in one JVM; its --help lists the options
@@ -133,8 +133,10 @@ public final class ShopBenchmark {
         Comparison comparison = new Comparison(settings);
         if (parts.contains("place")) {
             comparison.add(new BeanShop(BEAN, null, settings, Job.PLACE, Job.BESTSELLER));
+            // The baseline runs both jobs too, so that it holds as many orders.
             Baseline.fromEnvironment()
-                    .ifPresent(baseline -> comparison.add(new BeanShop(BASELINE, baseline, settings, Job.PLACE)));
+                    .ifPresent(baseline ->
+                            comparison.add(new BeanShop(BASELINE, baseline, settings, Job.PLACE, Job.BESTSELLER)));
             addPostgres(comparison, Job.PLACE, Job.PLACE_BY_FUNCTION, Job.BESTSELLER, Job.BESTSELLER_BY_FUNCTION);
         }
         if (parts.contains("checkout")) {
@@ -145,6 +147,7 @@ public final class ShopBenchmark {
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE));
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE_BY_FUNCTION));
         Cell bestseller = new Cell(BEAN, Job.BESTSELLER);
+        comparison.compare(bestseller, new Cell(BASELINE, Job.BESTSELLER));
         comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER));
         comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER_BY_FUNCTION));
         comparison.compare(new Cell(BEAN, Job.CHECKOUT), place);
