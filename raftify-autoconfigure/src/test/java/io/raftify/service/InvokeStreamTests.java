@@ -23,6 +23,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.client.RaftClient;
 import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.CallRequest;
+import io.raftify.client.wire.Failure;
 import io.raftify.replication.JsonCalls;
 import io.raftify.replication.StreamedCallsFactory;
 import io.raftify.replication.observe.CallObserver;
@@ -343,6 +344,35 @@ class InvokeStreamTests {
             assertThat(get(held).getJson()).isEqualTo("null");
             assertThat(get(busy.ended).getCode()).isEqualTo(Code.OK);
             get(closed);
+        }
+    }
+
+    @Test
+    void onlyARefusalThatEveryMemberWouldRepeatIsMarkedAsTheClusters(@TempDir Path directory) throws IOException {
+        try (StreamMember busy = StreamMember.start(directory, Beans.class, "raftify.proposal.max-pending=1");
+                RawStream stream = busy.open()) {
+            // An entry of raftify's own can take the only place for a moment.
+            eventually(() -> {
+                CompletableFuture<Answer> held = stream.send(command("hold", ""));
+                get(CompletableFuture.anyOf(held, entered));
+                return entered.isDone();
+            });
+
+            Failure ofTheCluster = stream.ask(command("count", "")).getFailure();
+            released.complete(true);
+
+            assertThat(ofTheCluster.getType()).isEqualTo("OverloadedException");
+            assertThat(ofTheCluster.getClusterOverloaded()).isTrue();
+        }
+        try (Limited limited = Limited.to(new Limits(2, 1000, 1 << 20, 20, 64 << 20, LONG, LONG));
+                RawStream stream = limited.open(true)) {
+            List<CompletableFuture<Answer>> answers = stream.send(Collections.nCopies(21, command("count", "")));
+
+            Failure ofTheMember = get(answers.get(20)).getFailure();
+
+            assertThat(ofTheMember.getType()).isEqualTo("OverloadedException");
+            assertThat(ofTheMember.getClusterOverloaded()).isFalse();
+            answers.forEach(RawStream::get);
         }
     }
 

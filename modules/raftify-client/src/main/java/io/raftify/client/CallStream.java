@@ -384,7 +384,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
             if (attempt != null && answer.hasFailure()) {
                 Failure failure = answer.getFailure();
                 Status status = Status.fromCodeValue(failure.getCode()).withDescription(failure.getMessage());
-                attempt.failed(status.asRuntimeException(), failure.getType());
+                attempt.failed(status.asRuntimeException(), failure.getType(), failure.getClusterOverloaded());
             } else if (attempt != null && answer.getFromAdvice()) {
                 attempt.rejectedByAdvice(answer);
             } else if (attempt != null) {

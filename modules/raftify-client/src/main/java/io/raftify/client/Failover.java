@@ -97,6 +97,10 @@ final class Failover<T> {
     private boolean answered;
     private boolean maybeApplied;
     private boolean ended;
+
+    /** Whether the latest attempt was refused because the whole cluster is overloaded. */
+    private boolean clusterOverloaded;
+
     private @Nullable Failed rejection;
     private @Nullable Future<?> timer;
 
@@ -206,12 +210,12 @@ final class Failover<T> {
     }
 
     /**
-     * Whether the next attempt would follow a repeated refusal for overload. The first retry is free, because a stopping member refuses
-     * calls in the same way. So are those of an urgent call, and those that can settle an unknown outcome.
+     * Whether the next attempt would add to an overload. The first retry after a single member's refusal is free, because that member may
+     * be stopping. So are those of an urgent call, and those that can settle an unknown outcome.
      */
     private boolean needsBudget() {
         boolean refusedAgain = rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloads > 1;
-        return refusedAgain && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
+        return (clusterOverloaded || refusedAgain) && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
     }
 
     /** It is random, so that the calls that were refused together use the budget one after another. */
@@ -236,18 +240,29 @@ final class Failover<T> {
 
     /** Returns null if every connection has the request already. */
     private @Nullable Attempt nextAttempt(long now) {
-        Connection member = attempts == 0
-                ? last
-                : members.after(last, each -> inFlight.stream().noneMatch(attempt -> attempt.link.equals(each.link())));
+        Connection member = nextMember();
         if (member == null) {
             return null;
         }
+        clusterOverloaded = false;
         members.preferInstead(last, member);
         last = member;
         attempts++;
         Attempt attempt = new Attempt(member, now);
         inFlight.add(attempt);
         return attempt;
+    }
+
+    private @Nullable Connection nextMember() {
+        if (attempts == 0) {
+            return last;
+        }
+        if (clusterOverloaded && inFlight.isEmpty()) {
+            // Through another member, the retry would reach the same leader, and would overtake the commands that wait
+            // for room.
+            return members.first(isQuery());
+        }
+        return members.after(last, each -> inFlight.stream().noneMatch(attempt -> attempt.link.equals(each.link())));
     }
 
     private void wakeAt(long time, long now) {
@@ -548,6 +563,11 @@ final class Failover<T> {
         }
 
         void failed(Throwable cause, String type) {
+            failed(cause, type, false);
+        }
+
+        /** @param overloadOfCluster whether every member would have refused the command for overload */
+        void failed(Throwable cause, String type, boolean overloadOfCluster) {
             Status status = Status.fromThrowable(cause);
             String message = member().answered(cause);
             Failed reason = new Failed(Fate.NOT_DONE, message, cause, type);
@@ -584,6 +604,7 @@ final class Failover<T> {
                     wakeAt(now, now);
                 } else if (retry) {
                     rejection = reason;
+                    clusterOverloaded = overloadOfCluster;
                     nextStart = tooLate ? end : now + pause;
                     wakeAt(nextStart, now);
                 }

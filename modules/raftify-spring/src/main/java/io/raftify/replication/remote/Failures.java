@@ -72,6 +72,14 @@ public final class Failures {
         return answer(id, status(failure), failure.getClass().getSimpleName(), String.valueOf(failure.getMessage()));
     }
 
+    /** Answers a command that has passed this member's service and the bean's advice, and that the cluster has refused. */
+    static Answer clusterOverloaded(long id, OverloadedException refusal) {
+        Answer answer = answer(id, refusal);
+        return answer.toBuilder()
+                .setFailure(answer.getFailure().toBuilder().setClusterOverloaded(true))
+                .build();
+    }
+
     static Answer keyRequired(Invocation call) {
         return answer(
                 call.getId(),

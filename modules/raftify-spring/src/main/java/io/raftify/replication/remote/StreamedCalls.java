@@ -7,6 +7,7 @@ import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;
 import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.OverloadedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.RemoteCommandException;
@@ -337,6 +338,10 @@ public final class StreamedCalls {
                     ? thrown.getCause()
                     : thrown;
             CommandOutcome outcome = progress == null || request.getQuery() ? null : progress.outcome();
+            boolean proposed = !request.getQuery() && progress != null && progress.started();
+            if (failure instanceof OverloadedException refusal && proposed && outcome == null) {
+                return Failures.clusterOverloaded(request.getId(), refusal);
+            }
             if (failure instanceof RaftException known) {
                 // Advice may fail after the command was applied.
                 return Failures.answer(
@@ -346,7 +351,6 @@ public final class StreamedCalls {
                                 : new OutcomeUnknownException("The command was applied, but then: " + known));
             }
             // A denial means "not applied", which is false after @PostAuthorize or a denial inside the command.
-            boolean proposed = !request.getQuery() && progress != null && progress.started();
             Status denial = !proposed && failure instanceof Exception exception ? origin.denial(exception) : null;
             if (denial != null) {
                 return Failures.answer(request.getId(), Failures.described(denial, failure.toString()));
