@@ -101,6 +101,9 @@ final class Failover<T> {
     /** Whether the latest attempt was refused because the whole cluster is overloaded. */
     private boolean clusterOverloaded;
 
+    /** How many of the refusals for overload have concerned only one member. */
+    private int overloadsOfMembers;
+
     private @Nullable Failed rejection;
     private @Nullable Future<?> timer;
 
@@ -190,11 +193,15 @@ final class Failover<T> {
             if (ended) {
                 return;
             }
-            if (now - nextStart >= 0 && needsBudget() && !members.retryBudget().take(now)) {
+            boolean mayStart = !hasLiveAttempt(now) && !isTooLateAfterOverload(now);
+            if (mayStart
+                    && now - nextStart >= 0
+                    && needsBudget()
+                    && !members.retryBudget().take(now)) {
                 nextStart = now + pauseForBudget();
             }
             boolean paused = now - nextStart < 0;
-            next = paused || hasLiveAttempt(now) || isTooLateAfterOverload(now) ? null : nextAttempt(now);
+            next = mayStart && !paused ? nextAttempt(now) : null;
             if (inFlight.size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
                 Attempt oldest = inFlight.remove(0);
                 maybeApplied |= oldest.sent;
@@ -214,7 +221,8 @@ final class Failover<T> {
      * be stopping. So are those of an urgent call, and those that can settle an unknown outcome.
      */
     private boolean needsBudget() {
-        boolean refusedAgain = rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloads > 1;
+        boolean refusedAgain =
+                rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloadsOfMembers > 1;
         return (clusterOverloaded || refusedAgain) && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
     }
 
@@ -604,7 +612,11 @@ final class Failover<T> {
                     wakeAt(now, now);
                 } else if (retry) {
                     rejection = reason;
-                    clusterOverloaded = overloadOfCluster;
+                    // A member that is cut off from the others cannot speak for them.
+                    clusterOverloaded = overloadOfCluster && member.isHealthy();
+                    if (type.equals(Protocol.OVERLOADED) && !clusterOverloaded) {
+                        overloadsOfMembers++;
+                    }
                     nextStart = tooLate ? end : now + pause;
                     wakeAt(nextStart, now);
                 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
 import io.raftify.client.wire.Answer;
+import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
+import io.raftify.client.wire.MemberInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,19 @@ class OverloadRetryTests {
         assertThat(invoke("1").join().getJson()).isEqualTo("1");
 
         assertThat(leader.streamed).hasSize(2);
+        assertThat(follower.streamed).hasSize(1);
+    }
+
+    @Test
+    void memberThatIsCutOffCannotSpeakForTheCluster() {
+        leader.script = (stream, call) -> {
+            stream.write(Answers.newBuilder().setMember(MemberInfo.newBuilder().setProblem("it reaches no majority")));
+            refuseForTheCluster(stream, call);
+        };
+
+        assertThat(invoke("1").join().getJson()).isEqualTo("1");
+
+        assertThat(leader.streamed).hasSize(1);
         assertThat(follower.streamed).hasSize(1);
     }
 

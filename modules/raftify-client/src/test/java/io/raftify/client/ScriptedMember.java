@@ -119,7 +119,7 @@ final class ScriptedMember implements AutoCloseable {
             write(Answers.newBuilder().addAnswers(answer));
         }
 
-        private synchronized void write(Answers.Builder frame) {
+        synchronized void write(Answers.Builder frame) {
             if (!ended) {
                 call.sendMessage(frame.setLeader(leader).build());
             }
