@@ -111,7 +111,7 @@ class OverloadRetryTests {
                 IntStream.range(0, commands).mapToObj(i -> invoke("" + i)).toList();
         ClusterConnectionTests.until(() -> attempts() >= commands + RetryBudget.MAX_RETRIES + 100);
 
-        long retries = attempts() - commands;
+        long retries = (long) attempts() - commands;
         // The budget was full at the start, and earns a retry in 20 ms.
         long earned = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 20 + 1;
         assertThat(retries).isLessThanOrEqualTo(RetryBudget.MAX_RETRIES + earned);
