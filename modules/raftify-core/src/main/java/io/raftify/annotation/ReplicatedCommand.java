@@ -56,9 +56,9 @@ public @interface ReplicatedCommand {
     String value();
 
     /**
-     * The version of the command's parameters. An edited body or a new nullable field needs no new one. Increment it, and add an
-     * upcaster, if the parameters change in another way or a call must never run on older code. Calls of a new version are rejected
-     * until a majority of the voters has it.
+     * The version of the command's parameters. An edited body, a new nullable field or a change from {@code int} to {@code long}
+     * needs no new one. Increment it, and add an upcaster, if the new build cannot read old calls with the same meaning, or if a call
+     * must never run on older code. Calls of a new version are rejected until a majority of the voters has it.
      */
     int version() default 1;
 
