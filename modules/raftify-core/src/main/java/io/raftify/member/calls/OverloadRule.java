@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class OverloadRule {
 
-    /** The engine's queue blocks at 16,384 commits, and then stops the heartbeats. */
+    /** Below the 16,384 slots of the engine's queues, so that the leader's commits reach its apply thread at once. */
     static final int MAX_UNAPPLIED = 10_000;
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -167,9 +167,9 @@ final class OverloadRule {
         return ticket;
     }
 
-    /** Whether the log has room for a group of entries. */
-    boolean hasRoomForGroup(long now) {
-        return phase == Phase.NO_BACKLOG || roomInLog(now) >= LITTLE_WORK;
+    /** Whether the log has room for a group of entries that begins with this one. */
+    boolean hasRoomForGroup(Ticket first, long now) {
+        return phase == Phase.NO_BACKLOG || roomInLog(first, now) >= LITTLE_WORK;
     }
 
     /** Whether the waiting entries are enough work for a group, however few they are. */
@@ -187,7 +187,7 @@ final class OverloadRule {
         if (expires(ticket, now)) {
             return Turn.REFUSE;
         }
-        boolean full = phase != Phase.NO_BACKLOG && roomInLog(now) <= 0;
+        boolean full = phase != Phase.NO_BACKLOG && roomInLog(ticket, now) <= 0;
         if (inLog.size() >= MAX_UNAPPLIED || (full && !heldUpByQuery)) {
             return Turn.WAIT;
         }
@@ -209,6 +209,10 @@ final class OverloadRule {
 
     /** Refuses a waiting entry whose time is almost over, so that its caller still learns that it was not applied. */
     boolean expires(Ticket ticket, long now) {
+        if (phase == Phase.MEASURING) {
+            // Nothing is measured during an outage. A command whose caller has left is late by any estimate.
+            return ticket.refusable && now - ticket.deadline > 0;
+        }
         boolean expires = mayRefuse(ticket) && isAlmostOver(ticket.arrivedAt, ticket.deadline, now);
         if (expires) {
             refused(now);
@@ -221,8 +225,12 @@ final class OverloadRule {
         return deadline - now < Math.min(TIME_TO_ANSWER, (deadline - begun) / 10);
     }
 
-    /** Whether any command can be refused now. */
-    boolean isJudging() {
+    /** Whether a waiting entry can {@linkplain #expires expire} now. */
+    boolean hasBacklog() {
+        return phase != Phase.NO_BACKLOG;
+    }
+
+    private boolean isJudging() {
         return phase == Phase.JUDGING || phase == Phase.REFUSING;
     }
 
@@ -312,10 +320,12 @@ final class OverloadRule {
         return Math.max(0, Math.min(elapsed, (long) measure.applyAsDouble(running.estimate)));
     }
 
-    /** The work that the log can still take during a backlog. */
-    private long roomInLog(long now) {
+    /** The work that the log can still take during a backlog, if that entry is the next one. */
+    private long roomInLog(Ticket next, long now) {
+        // One commit can stay open for a whole outage, and all that enters the log meanwhile has to run afterwards.
+        long longestAllowed = Math.max(2 * commits.usual(), (next.deadline - next.arrivedAt) / 2);
         return SECOND
-                + commits.longest()
+                + Math.min(commits.longest(), longestAllowed)
                 - workOf(Tickets.IN_LOG, Estimate::mean)
                 + doneOfRunningEntry(Estimate::mean, now);
     }

@@ -186,7 +186,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             while (!waiting.isEmpty() && waiting.element().term != term) {
                 refused.add(refuse(waiting.remove(), TERM_ENDED));
             }
-            if (rule.isJudging() && now - searchedAt >= SEARCH_INTERVAL_NANOS) {
+            if (rule.hasBacklog() && now - searchedAt >= SEARCH_INTERVAL_NANOS) {
                 searchedAt = now;
                 for (Proposal expiring : removeWaiting(proposal -> rule.expires(proposal.ticket, now))) {
                     refused.add(refuse(expiring, tooLate(expiring.attempt, now)));
@@ -256,7 +256,8 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     }
 
     private boolean isGroupDue() {
-        return (waiting.size() >= underWay.size() || rule.hasGroupWaiting()) && rule.hasRoomForGroup(clock.getAsLong());
+        return (waiting.size() >= underWay.size() || rule.hasGroupWaiting())
+                && rule.hasRoomForGroup(waiting.element().ticket, clock.getAsLong());
     }
 
     /** Passes the entry to the log, or tells its proposer why it does not get there. */

@@ -195,6 +195,28 @@ class OverloadRuleTests {
         assertAllSucceed(arrive(load, 60, WORK, TIMEOUT));
     }
 
+    @ParameterizedTest
+    @CsvSource({"20, 0.7", "60, 0.7", "40, 0.95", "40, 3"})
+    void commandsOfAnOutageKeepTheLeaderBusyForLessThanTheirTimeout(int outageSeconds, double load) {
+        arrive(0.7, 5, WORK, TIMEOUT);
+        leader.runUntilIdle();
+        leader.syncTime = outageSeconds * SECOND;
+        leader.call("work", WORK, TIMEOUT);
+        leader.run(2 * MILLI);
+        leader.syncTime = MILLI;
+        arrive(load, outageSeconds, WORK, TIMEOUT);
+        long end = leader.now;
+
+        List<Call> later = arrive(0.7, 30, WORK, TIMEOUT);
+        leader.runUntilIdle();
+
+        assertThat(count(leader.calls, call -> call.applied && !call.succeeded()) * WORK)
+                .as("the work for callers that have left")
+                .isLessThan(TIMEOUT + SECOND);
+        assertThat(count(later, call -> !call.succeeded() && call.deadline > end + 2 * TIMEOUT))
+                .isZero();
+    }
+
     @Test
     void longCommandsRunWhileTheNextOneIsCommitted() {
         leader.syncTime = 300 * MILLI;
