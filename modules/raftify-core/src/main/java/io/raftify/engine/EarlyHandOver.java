@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers the leadership of a member that has not applied the first entry of its term. The engine treats that entry as a membership
- * change in progress, and refuses a transfer for as long as a query blocks the apply thread. Thread-safe.
+ * change in progress, and refuses a transfer for as long as a query or a replay holds up the apply thread. Thread-safe.
  */
 final class EarlyHandOver {
 

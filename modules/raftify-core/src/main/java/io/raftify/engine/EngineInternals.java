@@ -7,8 +7,11 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.SnapshotExecutor;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
+import com.alipay.sofa.jraft.util.SegmentList;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -20,12 +23,14 @@ final class EngineInternals {
     private static final VarHandle LOG_MANAGER = field(NodeImpl.class, "logManager", LogManager.class);
     private static final VarHandle BALLOT_BOX = field(NodeImpl.class, "ballotBox", BallotBox.class);
     private static final VarHandle COMMIT_INDEX = field(BallotBox.class, "lastCommittedIndex", long.class);
+    private static final VarHandle WAITER = field(BallotBox.class, "waiter", FSMCaller.class);
     private static final VarHandle CONFIGURATION = field(NodeImpl.class, "conf", ConfigurationEntry.class);
     private static final VarHandle READ_LOCK = field(NodeImpl.class, "readLock", Lock.class);
     private static final VarHandle WRITE_LOCK = field(NodeImpl.class, "writeLock", Lock.class);
     private static final VarHandle SNAPSHOTS = field(NodeImpl.class, "snapshotExecutor", SnapshotExecutor.class);
     private static final VarHandle APPLYING = field(NodeImpl.class, "fsmCaller", FSMCaller.class);
     private static final VarHandle LAST_INDEX = field(LogManagerImpl.class, "lastLogIndex", long.class);
+    private static final VarHandle IN_MEMORY = field(LogManagerImpl.class, "logsInMemory", SegmentList.class);
 
     private EngineInternals() {}
 
@@ -53,6 +58,16 @@ final class EngineInternals {
     /** The last entry of {@link #log}, read without a lock. */
     static long lastIndex(NodeImpl node) {
         return (long) LAST_INDEX.getVolatile((LogManagerImpl) log(node));
+    }
+
+    /** The approximate size of the entries that {@link #log} holds in memory, read without a lock. */
+    static long bytesInMemory(NodeImpl node) {
+        return ((SegmentList<?>) IN_MEMORY.get((LogManagerImpl) log(node))).estimatedBytes();
+    }
+
+    /** Lets the commits reach the apply thread through those notices. Call this before the first append arrives. */
+    static void announceCommitsThrough(NodeImpl node, CommitNotices notices) {
+        WAITER.setVolatile((BallotBox) BALLOT_BOX.get(node), notices.before(applying(node)));
     }
 
     /** The queue of the apply thread, whose indexes need no lock. */
@@ -90,6 +105,15 @@ final class EngineInternals {
             return EngineNames.nodeIds(node.getCurrentConf().getPeers());
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** For a proxy of one of the engine's objects. */
+    static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
         }
     }
 

@@ -100,7 +100,8 @@ final class EngineSettings {
         options.setElectionHeartbeatFactor(Math.max(
                 2,
                 Math.toIntExact(electionTimeout / settings.heartbeatInterval().toMillis())));
-        // Entries wait in memory until they are synced and applied; beyond this the answer is "overloaded".
+        // Entries wait in memory until they are synced and committed (see LogMemory); beyond this the answer is
+        // "overloaded".
         options.setMaxLogsInMemoryBytes(Math.max(2 * settings.maxPendingBytes(), 64L << 20));
         options.setApplyBatch(256);
         // Acknowledged means synced: log, term and vote.

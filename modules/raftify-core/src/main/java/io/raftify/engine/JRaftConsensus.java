@@ -74,6 +74,8 @@ final class JRaftConsensus implements Consensus {
     private final EngineStateMachine stateMachine;
     private final MemberServices services;
     private final SnapshotHooks hooks = new SnapshotHooks();
+    private final CommitNotices notices = new CommitNotices();
+    private final LogMemory memory;
     private final FixedThreadsExecutorGroup senders;
     private final InboundCalls inbound;
     private final ReadIndexRequest question;
@@ -126,6 +128,7 @@ final class JRaftConsensus implements Consensus {
         this.resignation = new Resignation(parts, group.id(), lease);
         this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
+        this.memory = new LogMemory(node, services.log(), notices);
         services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
@@ -146,16 +149,15 @@ final class JRaftConsensus implements Consensus {
     /** Answers as the engine does when its log is busy; the leader retries after a heartbeat interval. */
     private InboundCalls.AppendHandler throttled(InboundCalls.AppendHandler appends) {
         return (target, request, done) -> {
-            long backlog =
-                    Math.min(request.getPrevLogIndex(), request.getCommittedIndex()) - stateMachine.appliedIndex();
-            if (!services.tables().acceptsCommands(backlog)
+            if (!services.tables().acceptsCommands()
                     && MessageKind.describe(request).bringsCommands()) {
                 return RpcFactoryHelper.responseFactory()
                         .newResponse(
                                 AppendEntriesResponse.getDefaultInstance(),
                                 RaftError.EBUSY,
-                                "The member is busy applying earlier entries");
+                                "The member cannot write its changed rows to disk");
             }
+            memory.beforeAppend(request);
             return appends.handle(target, request, done);
         };
     }
@@ -184,6 +186,7 @@ final class JRaftConsensus implements Consensus {
                     NodeStartException.Reason.ENGINE,
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");
         }
+        EngineInternals.announceCommitsThrough(node, notices);
         parts.store().activate();
         if (!node.getCurrentConf().contains(self)) {
             EngineInternals.resetCommitIndex(node);
@@ -197,6 +200,12 @@ final class JRaftConsensus implements Consensus {
         }
         parts.transport().onPeerDown(successionTimer::wake);
         successionTimer.wake();
+    }
+
+    @Override
+    public void look() {
+        notices.passOn();
+        memory.look();
     }
 
     @Override
@@ -372,7 +381,7 @@ final class JRaftConsensus implements Consensus {
         boolean early = asked.getRaftError() == RaftError.EBUSY
                 && role() == Role.LEADER
                 && lease.leadingTerm() != term
-                && parts.replica().isInLongQuery();
+                && (parts.replica().isInLongQuery() || termAt(latestCommitIndex()) == term);
         return asked.isOk() || (early && earlyHandOver.begin(successor, term))
                 ? null
                 : String.valueOf(asked.getErrorMsg());
@@ -487,9 +496,7 @@ final class JRaftConsensus implements Consensus {
 
     @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
-        if (kind == MessageKind.INSTALL_SNAPSHOT.number()
-                && services.tables().isUsed()
-                && hooks.requests().isApplying()) {
+        if (kind == MessageKind.INSTALL_SNAPSHOT.number() && services.tables().isUsed() && isApplying()) {
             // The snapshot would be loaded after these entries anyway, and they may need checkpoints to fit the heap.
             responder.refuse("this member is still applying earlier entries");
         } else if (kind == MessageKind.INSTALL_SNAPSHOT.number() && stateMachine.isLoading()) {
@@ -498,6 +505,11 @@ final class JRaftConsensus implements Consensus {
         } else {
             inbound.receive(peer, kind, payload, responder);
         }
+    }
+
+    /** A commit counts even while {@link CommitNotices} holds it back. The engine takes no snapshot while it receives one. */
+    private boolean isApplying() {
+        return givenIndex() < latestCommitIndex();
     }
 
     @Override
@@ -533,6 +545,7 @@ final class JRaftConsensus implements Consensus {
     @Override
     public boolean stop() {
         successionTimer.close();
+        memory.close();
         // An engine that was never asked to start never says that it has stopped.
         boolean stopped = !initialised || isNodeStopped();
         if (stopped) {

@@ -7,8 +7,6 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogManager;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -36,13 +34,13 @@ record SnapshotHooks(SnapshotRequests requests, RetainedLog retained, SnapshotPo
                     FSMCaller.class,
                     caller -> (proxy, method, arguments) -> method.getName().equals("onSnapshotSave")
                             ? requests.submit(caller, position.correcting((SaveSnapshotClosure) arguments[0]))
-                            : forward(caller, method, arguments));
+                            : EngineInternals.forward(caller, method, arguments));
             wrap(executor, "logManager", LogManager.class, log -> (proxy, method, arguments) -> {
                 switch (method.getName()) {
                     case "setSnapshot" -> retained.setSnapshot(log, (SnapshotMeta) arguments[0]);
                     case "clearBufferedLogs" -> retained.compact(log, appliedIndex.getAsLong());
                     default -> {
-                        return forward(log, method, arguments);
+                        return EngineInternals.forward(log, method, arguments);
                     }
                 }
                 return null;
@@ -65,13 +63,5 @@ record SnapshotHooks(SnapshotRequests requests, RetainedLog retained, SnapshotPo
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field;
-    }
-
-    private static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException thrown) {
-            throw thrown.getTargetException();
-        }
     }
 }

@@ -26,12 +26,6 @@ final class SnapshotRequests {
         queue = caller;
     }
 
-    /** Whether committed entries are being applied. The engine takes no snapshot while it receives one. */
-    boolean isApplying() {
-        FSMCaller caller = queue;
-        return caller != null && caller.getLastAppliedIndex() < caller.getLastCommittedIndex();
-    }
-
     /** The engine's applied index, read without its lock. It includes entries without a command. */
     long appliedIndex() {
         FSMCaller caller = queue;

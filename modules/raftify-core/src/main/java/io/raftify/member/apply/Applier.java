@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the log to this member's state machine, and writes and restores its snapshots.
  *
- * <p>The engine never waits for a member that is parked, or that its {@link Referee} has paused. Such a member reads the entries from its
- * log again when it continues.
+ * <p>The engine never waits for a member that is parked, that its {@link Referee} has paused, or whose changed rows have reached their
+ * {@linkplain Checkpoints#isAtLimit limit}. Such a member reads the entries from its log again when it continues.
  */
 public final class Applier {
 
@@ -56,6 +56,7 @@ public final class Applier {
     private final SnapshotSchedule schedule;
     private final TimingListener timing;
     private final ApplyWork work = new ApplyWork();
+    private final ReplayTime replayTime;
     private final AtomicLong snapshotFailures = new AtomicLong();
 
     /** The last entry that was more than a note of the referee. */
@@ -89,6 +90,7 @@ public final class Applier {
     private long snapshotStoppedAt = Replica.NOT_STOPPED;
 
     private volatile boolean snapshotPostponed;
+    private volatile boolean awaitsCheckpoint;
     private volatile boolean closed;
     private volatile boolean working;
     private volatile boolean capturing;
@@ -108,6 +110,7 @@ public final class Applier {
             TimingListener timing) {
         this.timing = timing;
         this.self = settings.nodeId();
+        this.replayTime = new ReplayTime(self, work::totalNanos);
         this.state = new ExactlyOnce(stateMachine);
         this.referee = Referee.of(stateMachine);
         this.outcomes = new PendingOutcomes(referee);
@@ -138,6 +141,10 @@ public final class Applier {
 
     public ApplyWork work() {
         return work;
+    }
+
+    public ReplayTime replayTime() {
+        return replayTime;
     }
 
     public Checkpoints checkpoints() {
@@ -264,6 +271,7 @@ public final class Applier {
 
     /** Goes through the given entries for as long as the referee allows. The newest of them need not be read from the log. */
     private void advance(Consensus.@Nullable Entry newest) {
+        boolean full = false;
         while (!closed && failStop.reason() == null) {
             // A command may have set the flag, which would close the files of the log.
             Thread.interrupted();
@@ -272,8 +280,7 @@ public final class Applier {
                 park(referee.reason());
             }
             long index = (next == Referee.Next.APPLY ? position : read) + 1;
-            // The engine waits for a checkpoint after each entry that it gives, but not within a backlog.
-            boolean full = next == Referee.Next.APPLY && index < givenIndex && checkpoints.mustPause();
+            full = next == Referee.Next.APPLY && index <= givenIndex && needsCheckpointBefore(index);
             if (next == Referee.Next.WAIT || index > givenIndex || full) {
                 break;
             }
@@ -288,6 +295,17 @@ public final class Applier {
             }
         }
         stoppedAt = position < givenIndex || parking.parked() != null ? position : Replica.NOT_STOPPED;
+        awaitsCheckpoint = full;
+    }
+
+    private boolean needsCheckpointBefore(long index) {
+        // The engine waits for a checkpoint after each entry that it gives, but not within a backlog.
+        return (index < givenIndex && checkpoints.mustPause()) || checkpoints.isAtLimit();
+    }
+
+    /** Whether entries that the engine counts as applied have had to wait for a checkpoint. {@link #betweenEntries} applies them. */
+    public boolean awaitsCheckpoint() {
+        return awaitsCheckpoint;
     }
 
     private void applyNext(long index, Consensus.@Nullable Entry entry) {
@@ -593,6 +611,7 @@ public final class Applier {
             throw new IOException("this member's state has diverged");
         }
         SnapshotSchedule.Position upTo = schedule.position();
+        long workNanos = work.totalNanos();
         Runnable stored = referee.snapshotting();
         StateSnapshot fixed;
         Checkpoint checkpoint;
@@ -622,6 +641,7 @@ public final class Applier {
             public void write(Path file, Replica.SnapshotCommit commit) throws IOException {
 
                 Applier.this.write(file, fixed, checkpoint, upTo, commit);
+                replayTime.covered(workNanos);
                 stored.run();
             }
         };
@@ -708,6 +728,7 @@ public final class Applier {
             failStop.awaitsSnapshot(false);
             snapshotIndex = index;
             schedule.restored(index, Files.size(file));
+            replayTime.covered(work.totalNanos());
             loaded(index);
         } catch (UnsupportedEntryException unknown) {
             // It is whole and on disk, only for another build: that one will restore it.

@@ -53,9 +53,12 @@ public record ApplyParts(
         return stoppedAt == Replica.NOT_STOPPED ? engine : Math.min(engine, stoppedAt);
     }
 
-    /** The last entry that the apply thread has applied or passed over. The engine alone counts an entry only at the end of its batch. */
+    /**
+     * The last entry that the apply thread has applied or passed over. The engine alone counts an entry only at the end of its batch. It also
+     * counts the entries that wait for a checkpoint, although the member is behind by those.
+     */
     public long deliveredIndex(Consensus.State engine) {
-        return Math.max(engine.appliedIndex(), applied.known());
+        return applier.awaitsCheckpoint() ? applied.known() : Math.max(engine.appliedIndex(), applied.known());
     }
 
     /** The last index in the stored log or snapshot, also after the engine has stopped. */

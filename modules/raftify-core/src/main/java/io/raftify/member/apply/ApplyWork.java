@@ -52,6 +52,11 @@ public final class ApplyWork {
         deliveryNanos.addAndGet(nanos);
     }
 
+    /** The time of all entries since the member started. */
+    long totalNanos() {
+        return totalNanos.get();
+    }
+
     /** To be called once a second. */
     public synchronized void takeReading(long now) {
         if (readings.size() == READINGS) {

@@ -46,11 +46,8 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Below the slots of the engine's apply queue, which would block the engine if it filled. */
-    private static final long MAX_BACKLOG_WHILE_FULL = 12_000;
-
-    /** Unapplied entries stay in the heap. */
-    private static final long MAX_BACKLOG = 50_000;
+    /** Three eighths of the heap. While checkpoints work, the overlays stay below five of the largest checkpoints. */
+    private static final long MAX_OVERLAY_BYTES = 6 * (Runtime.getRuntime().maxMemory() / HEAP_SHARE);
 
     private final String self;
     private final FormatLevel format;
@@ -77,6 +74,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     private boolean pausing;
     private volatile boolean stalled;
     private volatile boolean warnedOfHeap;
+    private boolean warnedOfLimit;
     private volatile long progressAt;
     private volatile long failedAt;
     private volatile long handOverAt = System.nanoTime() - HAND_OVER_NANOS;
@@ -234,9 +232,28 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
             progressAt = now;
         }
         stalled = now - progressAt > STALL_NANOS;
-        // Without progress, committed entries are applied so that queries continue, and new commands are rejected
-        // instead.
+        // Without progress, committed entries are applied up to the limit so that queries continue, and new commands
+        // are rejected instead.
         return obstacle() == null && failStop.refusal() == null;
+    }
+
+    /**
+     * Whether no further entry may be applied until a checkpoint succeeds. The limit does not shrink with the free disk space, because a
+     * member with a full disk must still reach the command that clears a map.
+     */
+    boolean isAtLimit() {
+        boolean reached = tables.overlayBytes() > MAX_OVERLAY_BYTES && isFull();
+        String obstacle = reached ? obstacle() : null;
+        if (obstacle != null && !warnedOfLimit) {
+            log.warn(
+                    "Member {} applies no more entries, because it cannot write its changed rows to disk ({}). Those rows take"
+                            + " {} MiB of its heap. It continues by itself once you have removed that cause",
+                    self,
+                    obstacle,
+                    tables.overlayBytes() >> 20);
+        }
+        warnedOfLimit = reached && (warnedOfLimit || obstacle != null);
+        return reached;
     }
 
     private @Nullable String obstacle() {
@@ -276,10 +293,8 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     @Override
-    public boolean acceptsCommands(long backlog) {
-        return isFull()
-                ? backlog <= MAX_BACKLOG_WHILE_FULL && (obstacle() == null || hasSpaceInOverlay())
-                : backlog <= MAX_BACKLOG || storedBytes() == 0;
+    public boolean acceptsCommands() {
+        return refusal() == null || hasSpaceInOverlay();
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engine by which members agree on one log, as a member sees it. Thread-safe; nothing but {@link #start}, {@link #state},
- * {@link #confirm}, {@link #transferTo}, {@link #snapshot} and {@link #stop} may block.
+ * {@link #look}, {@link #confirm}, {@link #transferTo}, {@link #snapshot} and {@link #stop} may block.
  */
 public interface Consensus {
 
@@ -217,6 +217,9 @@ public interface Consensus {
 
     /** @param ended told why no snapshot was written; null if one was */
     void snapshot(Consumer<@Nullable String> ended);
+
+    /** Keeps the engine able to store entries and to vote while its apply thread is behind. To be called several times a second. */
+    default void look() {}
 
     /** Drops the entries that the newest snapshot covers, if the engine keeps them for lagging peers. */
     default void compactToSnapshot() {}

@@ -25,8 +25,8 @@ public interface ReplicaTables {
         return false;
     }
 
-    /** Whether a follower with this many unapplied entries takes more commands. */
-    default boolean acceptsCommands(long backlog) {
+    /** Whether a follower stores more commands. That does not depend on how many it has yet to apply. */
+    default boolean acceptsCommands() {
         return true;
     }
 

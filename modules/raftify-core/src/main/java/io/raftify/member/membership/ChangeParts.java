@@ -5,7 +5,6 @@ import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.node.HandOverReferee;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** The parts that change the membership and transfer leadership. */
@@ -18,7 +17,7 @@ public record ChangeParts(
             PeerParts peers,
             CallParts calls,
             HandOverReferee referee,
-            BooleanSupplier inLongQuery,
+            BusyLeader.Queries queries,
             Predicate<String> stalled) {
         LeadershipTransfer transfer = new LeadershipTransfer(
                 context.self(),
@@ -33,7 +32,7 @@ public record ChangeParts(
         ChangeCoordinator coordinator = new ChangeCoordinator(context, consensus, peers, steps);
         return new ChangeParts(
                 transfer,
-                new BusyLeader(consensus, transfer, inLongQuery),
+                new BusyLeader(consensus, transfer, queries),
                 coordinator,
                 new MembershipChanges(context, peers, coordinator));
     }

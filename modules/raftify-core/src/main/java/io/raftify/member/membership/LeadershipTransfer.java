@@ -60,12 +60,17 @@ public final class LeadershipTransfer implements AutoCloseable {
      * @param state what this member is, to go on after "member n1 is …"
      */
     public void leadNoMore(String state) {
+        leadNoMore(null, state);
+    }
+
+    /** @param to the only one to be asked; null means anybody */
+    void leadNoMore(@Nullable String to, String state) {
         if (consensus.role() != Role.LEADER) {
             return;
         }
         try {
             unasked.execute(() -> {
-                if (!handOver(patience)) {
+                if (!handOver(to, patience)) {
                     log.debug("Member {} is {} and leads: nobody else can take over yet", self, state);
                 }
             });

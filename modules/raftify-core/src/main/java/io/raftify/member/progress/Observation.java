@@ -38,6 +38,8 @@ record Observation(
         NONE,
         /** It votes, but has not caught up since its start, and so is not ready anyway. */
         STARTING,
+        /** The same, but it would take commands as the leader once it had applied the log. */
+        STARTING_TO_LEAD,
         VOTES,
         /** It would also take commands as the leader. */
         LEADS

@@ -87,12 +87,12 @@ record Observer(
                 || apply.room().refusal() != null) {
             return Fitness.NONE;
         }
-        if (!caughtUp.getAsBoolean()) {
-            return Fitness.STARTING;
-        }
         boolean leads = apply.parking().parked() == null
                 && apply.applier().divergence() == null
                 && referee().mayTakeOver();
+        if (!caughtUp.getAsBoolean()) {
+            return leads ? Fitness.STARTING_TO_LEAD : Fitness.STARTING;
+        }
         return leads ? Fitness.LEADS : Fitness.VOTES;
     }
 }

@@ -112,6 +112,29 @@ final class PeerPulses {
                 .orElse(null);
     }
 
+    /** A pulse has the index of its sender's state. A report would also count the entries that a standby has only passed over. */
+    FurthestVoter furthestOf(Set<String> voters) {
+        long furthest = voters.stream()
+                .mapToLong(voter -> of(voter).getAppliedIndex())
+                .max()
+                .orElse(0);
+        String successor = pulses.keySet().stream()
+                .filter(peer -> voters.contains(peer) && of(peer).getAppliedIndex() == furthest)
+                .filter(voter -> wouldTakeCommands(of(voter)) && reachesMajority(of(voter), voters))
+                .findFirst()
+                .orElse(null);
+        return new FurthestVoter(furthest, successor);
+    }
+
+    private static boolean wouldTakeCommands(Pulse pulse) {
+        return (pulse.getMayLead() || pulse.getMayLeadAfterStart()) && !pulse.getSlowToStore();
+    }
+
+    /** Unlike {@link #hasMajority}, this counts this member too. */
+    private static boolean reachesMajority(Pulse voter, Set<String> voters) {
+        return 1 + voter.getReachesList().stream().filter(voters::contains).count() > voters.size() / 2;
+    }
+
     /** Whether the sender could lead at once. */
     static boolean isFree(Pulse pulse) {
         return pulse.getMayLead() && !pulse.getSlowToStore() && !pulse.getSlowToApply();

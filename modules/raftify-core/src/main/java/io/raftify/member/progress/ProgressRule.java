@@ -10,6 +10,7 @@ import io.raftify.node.StallReferee.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -90,6 +91,10 @@ final class ProgressRule {
     ByteString leaderAnswers() {
         Map.Entry<String, Pulse> leader = peers.leader();
         return leader == null ? ByteString.EMPTY : leader.getValue().getAnswers();
+    }
+
+    FurthestVoter furthestOf(Set<String> voters) {
+        return peers.furthestOf(voters);
     }
 
     /** To be called once in every {@link #PERIOD}. */
@@ -210,6 +215,7 @@ final class ProgressRule {
                 .setSlowToApply(log.delivered() < committedBefore)
                 .setVotes(own.fitness() != Fitness.NONE && obstacle != Obstacle.DISK && obstacle != Obstacle.CALLERS)
                 .setMayLead(wouldLead && verdict != Verdict.DIFFERENT)
+                .setMayLeadAfterStart(own.fitness() == Fitness.STARTING_TO_LEAD && verdict != Verdict.DIFFERENT)
                 .setDiffers(wouldLead && verdict == Verdict.DIFFERENT)
                 .setAnswers(own.answers())
                 .setSameAnswers(verdict == Verdict.SAME ? own.comparison().answers() : ByteString.EMPTY)

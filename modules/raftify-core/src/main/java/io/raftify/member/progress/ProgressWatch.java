@@ -289,6 +289,13 @@ public final class ProgressWatch implements AutoCloseable {
         return latest.serves();
     }
 
+    public FurthestVoter furthestVoter() {
+        Set<String> voters = peers.members().now().voters();
+        synchronized (rule) {
+            return rule.furthestOf(voters);
+        }
+    }
+
     public boolean isStalled(String member) {
         return latest.stalled().containsKey(member);
     }

@@ -26,6 +26,7 @@ import io.raftify.member.consensus.Replica;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.dedup.KeyRetentionWatch;
+import io.raftify.member.membership.BusyLeader;
 import io.raftify.member.membership.ChangeParts;
 import io.raftify.member.membership.CheckedHandOver;
 import io.raftify.member.membership.MembershipChanges;
@@ -155,8 +156,8 @@ public final class RunningMember implements Replica, PeerRules {
         this.progress = new ProgressWatch(
                 context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
-        this.changes = ChangeParts.create(
-                context, consensus, peers, calls, referee, this::shouldPassLeadershipOn, progress::isStalled);
+        BusyLeader.Queries queries = new BusyLeader.Queries(applier::isInLongQuery, referee::runsQueryBeforeToken);
+        this.changes = ChangeParts.create(context, consensus, peers, calls, referee, queries, progress::isStalled);
         this.recovery = RecoveryParts.create(context, consensus, apply, snapshots, peers, calls.commands());
         this.compaction = CompactionParts.create(context, consensus, apply, snapshots, peers, calls, keys::retention);
 
@@ -246,8 +247,10 @@ public final class RunningMember implements Replica, PeerRules {
         }
         peers.time().update();
         peers.watch().ask(everySecond);
+        standbyHost.continueAfterCheckpoint();
         if (everySecond) {
             applier.work().takeReading(System.nanoTime());
+            applier.replayTime().check();
             peers.identity().look(settings.join());
             peers.clockWarnings().check();
             keys.check();
@@ -284,6 +287,7 @@ public final class RunningMember implements Replica, PeerRules {
 
     private void lookAfterDisk(boolean withFiles) {
         try {
+            consensus.look();
             boolean current = caughtUp;
             members.are(consensus.state().members());
             if (current) {
@@ -301,9 +305,10 @@ public final class RunningMember implements Replica, PeerRules {
             } else if (applier.checkpoints().isHandOverDue()) {
                 changes.transfer().leadNoMore("unable to write checkpoints");
             }
-            changes.busyLeader().check();
             Consensus.State state = consensus.state();
-            peers.backlog().check(state, apply.deliveredIndex(state));
+            long delivered = apply.deliveredIndex(state);
+            changes.busyLeader().check(delivered, progress.furthestVoter());
+            peers.backlog().check(state, delivered);
             peers.replication().check(state);
             peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
@@ -635,11 +640,6 @@ public final class RunningMember implements Replica, PeerRules {
     @Override
     public boolean isInLongQuery() {
         return applier.isInLongQuery();
-    }
-
-    /** A job can begin its query right after the election, and would lose its token in a hand-over. */
-    private boolean shouldPassLeadershipOn() {
-        return applier.isInLongQuery() && !referee.runsQueryBeforeToken();
     }
 
     @Override

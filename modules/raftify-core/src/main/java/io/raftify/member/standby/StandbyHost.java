@@ -9,6 +9,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
 import io.raftify.member.calls.Reads;
 import io.raftify.member.common.MemberContext;
+import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.membership.LeadershipTransfer;
@@ -34,6 +35,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +66,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     private final Reads reads;
     private final StandbyCalls calls;
 
+    private final ExecutorService backlog;
     private final ReentrantLock working = new ReentrantLock();
     private volatile boolean closed;
 
@@ -85,6 +89,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
         this.transfer = transfer;
         this.commands = callParts.commands();
         this.reads = callParts.reads();
+        this.backlog = MemberThreads.pool(context.self() + "-backlog", 1, 1);
         this.calls = new StandbyCalls(context.settings(), applier, peers);
     }
 
@@ -96,6 +101,17 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     @Override
     public void betweenEntries(Runnable action) {
         applier.betweenEntries(consensus.givenIndex(), consensus::termAt, action);
+    }
+
+    /** Applies the entries that have waited for a checkpoint, even if no further entry arrives. Call periodically. Does not block. */
+    public void continueAfterCheckpoint() {
+        if (applier.awaitsCheckpoint()) {
+            try {
+                backlog.execute(() -> betweenEntries(() -> {}));
+            } catch (RejectedExecutionException busyOrClosing) {
+                log.trace("Member {} is applying those entries already", self(), busyOrClosing);
+            }
+        }
     }
 
     @Override
@@ -338,6 +354,7 @@ public final class StandbyHost implements Referee.Member, AutoCloseable {
     public void close() {
         closed = true;
         applier.close();
+        backlog.shutdown();
         calls.close();
         try {
             Polling.until(STEP_TIMEOUT, "a command is still running", () -> !applier.isWorking());

@@ -1,0 +1,108 @@
+package io.raftify.member;
+
+import static io.raftify.member.TestCluster.DEADLINE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.member.TestCluster.Member;
+import io.raftify.node.ClusterChange;
+import io.raftify.node.RaftNodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Three members that run a {@link PacedStateMachine} each. At first, n1 leads. */
+@NullMarked
+public final class PacedCluster implements AutoCloseable {
+
+    /** The default of {@code raftify.proposal.timeout}. */
+    public static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Map<String, PacedStateMachine> states = new ConcurrentHashMap<>();
+    private final TestCluster members;
+    private long answered;
+
+    public PacedCluster(Path directory, Consumer<RaftNodeSettings.Builder> settings) {
+        members = TestCluster.of(3, directory, settings)
+                .withStateMachines(member -> states.computeIfAbsent(member.name, name -> new PacedStateMachine()))
+                .startAll();
+        await().atMost(DEADLINE)
+                .until(() -> members.running().stream()
+                        .allMatch(member -> member.status().caughtUp()));
+        members.leader().node.change(ClusterChange.lead("n1"), DEADLINE).join();
+    }
+
+    public TestCluster members() {
+        return members;
+    }
+
+    public Member member(String name) {
+        return members.member(name);
+    }
+
+    public PacedStateMachine state(String name) {
+        return Objects.requireNonNull(states.get(name));
+    }
+
+    public void start(String name, PacedStateMachine state) {
+        states.put(name, state);
+        members.start(name);
+    }
+
+    /** The member does not hand over first. Its command in progress ends at once, because the engine waits for that. */
+    public void stop(String name) {
+        state(name).takes(Duration.ZERO);
+        members.stop(name);
+    }
+
+    /** Calls commands in groups, and fails unless each of them succeeds within the timeout. */
+    public void call(String name, int groups, int commandsPerGroup, int bytes, Duration timeout) {
+        for (int group = 0; group < groups; group++) {
+            List<CompletableFuture<byte[]>> calls = new ArrayList<>();
+            for (int i = 0; i < commandsPerGroup; i++) {
+                calls.add(member(name).node.propose(new byte[bytes], timeout));
+            }
+            calls.forEach(CompletableFuture::join);
+            answered += commandsPerGroup;
+        }
+    }
+
+    public void call(String name, int groups, int commandsPerGroup) {
+        call(name, groups, commandsPerGroup, 1, CALL_TIMEOUT);
+    }
+
+    /** Fails unless a command and a linearizable read on that member succeed within that time each. */
+    public void assertServes(String name, Duration timeout) {
+        call(name, 1, 1, 1, timeout);
+        member(name).node.readIndex(timeout).join();
+        assertThat(state(name).commands()).isEqualTo(answered);
+    }
+
+    public void assertBehind(String name) {
+        assertThat(state(name).commands()).as("commands of %s", name).isLessThan(answered);
+    }
+
+    /** Lets all commands run at full speed, and waits until each member has run the answered ones. No further entry arrives. */
+    public void assertAllCatchUp() {
+        states.values().forEach(state -> state.takes(Duration.ZERO));
+        for (Member member : members.running()) {
+            await().atMost(DEADLINE.multipliedBy(2))
+                    .untilAsserted(() -> assertThat(state(member.name).commands())
+                            .as("commands of %s", member.name)
+                            .isEqualTo(answered));
+        }
+    }
+
+    @Override
+    public void close() {
+        states.values().forEach(state -> state.takes(Duration.ZERO));
+        members.close();
+    }
+}
