@@ -122,6 +122,12 @@ public interface Referee
      */
     default void loaded(long index, @Nullable String refusal) {}
 
+    /**
+     * The first linearizable read of this run has succeeded. The member has needed at most about two seconds to apply what the leader had
+     * committed, so its backlog is short.
+     */
+    default void caughtUp() {}
+
     /** An operator chooses this member's state up to that entry. Returns whether that was needed. Called between entries. */
     default boolean trust(long through) {
         return false;

@@ -343,6 +343,7 @@ public final class RunningMember implements Replica, PeerRules {
     private void catchUp() {
         calls.reads().readIndex(CATCH_UP_TRY).whenComplete((index, failure) -> {
             if (failure == null) {
+                referee.caughtUp();
                 caughtUp = true;
                 log.debug("Member {} has caught up with index {}", self, index);
             } else if (failStop.reason() == null) {

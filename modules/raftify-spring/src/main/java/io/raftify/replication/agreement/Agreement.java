@@ -149,6 +149,8 @@ public final class Agreement {
             snapshots.succeeded(snapshot.summary());
         } else if (event instanceof Event.StoreFailed) {
             snapshots.failed(leaderRole.leads());
+        } else if (event instanceof Event.CaughtUp) {
+            snapshots.caughtUp();
         } else if (event instanceof Event.Unfinished next) {
             claims.didNotFinish(next.command());
         } else if (event instanceof Event.Failed) {
@@ -393,7 +395,12 @@ public final class Agreement {
         return replacement.hasGivenUp();
     }
 
-    /** Whether the leader waits for this member to keep a sealed state, so that a copy is urgent. */
+    /** Whether this member has neither {@linkplain Event.CaughtUp caught up} nor stored a copy. No rehearsal counts it until then. */
+    public boolean isCatchingUp() {
+        return !snapshots.hasCaughtUp();
+    }
+
+    /** Whether the leader waits for a sealed state that this member has not kept yet, so that a copy is urgent. */
     public boolean isRehearsing() {
         Report leader = peers.leader();
         return leader != null && leader.preparation().rehearsal() > snapshots.kept();
@@ -434,7 +441,7 @@ public final class Agreement {
                 claims.own(),
                 leaderRole.isLeaving(),
                 leads ? waitsFor() : null,
-                new Preparation(true, state.replays(), snapshots.kept(), rehearsal),
+                new Preparation(true, state.replays(), snapshots.reportedKept(), rehearsal),
                 claims.promise());
     }
 }

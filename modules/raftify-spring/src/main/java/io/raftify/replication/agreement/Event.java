@@ -56,6 +56,9 @@ public sealed interface Event {
     /** The snapshot that {@link Action.Store} asked for could not be written. The shell waits a moment before it says so. */
     record StoreFailed() implements Event {}
 
+    /** For the first time in this run, the member has applied within a short time all that the leader had committed. */
+    record CaughtUp() implements Event {}
+
     /** A linearizable query has reached its read index, or an outcome is needed, but the gate is closed. */
     record ReaderWaits() implements Event {}
 

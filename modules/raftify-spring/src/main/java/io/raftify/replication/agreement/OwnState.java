@@ -368,6 +368,7 @@ final class OwnState {
     void adoptCopy() {
         hasCopied = true;
         prepared = true;
+        snapshots.loadedCopy();
         snapshots.invalidate();
         snapshots.insist();
     }

@@ -20,8 +20,14 @@ final class Snapshots {
     /** The last command in the snapshot on disk, or -1 if that snapshot does not lead to the current state. */
     private long stored;
 
-    /** See {@link Report.Preparation#kept}. */
+    /** The last mark whose sealed state this member has had in a way that survives a restart. */
     private long kept;
+
+    /** Whether the state that this member has loaded last is a copy. */
+    private boolean copied;
+
+    /** Whether this member has caught up in this run. A stored copy counts, because no read succeeds in time if copies are slow. */
+    private boolean caughtUp;
 
     /** Whether a switch to this build has relied on this member's replay. The member stores its state once it has caught up. */
     private boolean owed;
@@ -48,6 +54,23 @@ final class Snapshots {
 
     long kept() {
         return kept;
+    }
+
+    /**
+     * See {@link Report.Preparation#kept}. The leader cannot tell a backlog from a slow snapshot. It would allow each rehearsal more
+     * time until the backlog fits, and then pause commands for the rest of that backlog.
+     */
+    long reportedKept() {
+        return caughtUp ? kept : 0;
+    }
+
+    boolean hasCaughtUp() {
+        return caughtUp;
+    }
+
+    /** See {@link Event.CaughtUp}. */
+    void caughtUp() {
+        caughtUp = true;
     }
 
     boolean isOwed() {
@@ -88,6 +111,7 @@ final class Snapshots {
         storing = false;
         stored = summary.lastCommand();
         kept = Math.max(kept, summary.lastSeal().mark());
+        caughtUp |= copied;
         mustStore &= due;
     }
 
@@ -129,6 +153,11 @@ final class Snapshots {
         stored = -1;
     }
 
+    /** The state that the member has just loaded is a copy. */
+    void loadedCopy() {
+        copied = true;
+    }
+
     /** The member has given up its state, so there is nothing to store. */
     void stopInsisting() {
         mustStore = false;
@@ -137,6 +166,7 @@ final class Snapshots {
     /** The member has loaded a state, and its shell has abandoned any unfinished snapshot. */
     void restored() {
         stored = log.lastCommand();
+        copied = false;
         owed = false;
         storing = false;
         mustStore = false;

@@ -626,11 +626,16 @@ public final class Deployment implements Referee, AutoCloseable {
         run().departures.leave();
     }
 
+    @Override
+    public void caughtUp() {
+        caughtUp = true;
+        watch().caughtUp();
+        watching.wake();
+    }
+
     /** An orchestrator must not stop the last member of the previous build before the switch. A member that was ready stays so. */
     @Override
     public boolean holdsReadiness() {
-        caughtUp = true;
-        watch().caughtUp();
         if (!wasReady && (hasPeerWithoutAgreement() || shell().ask(Agreement::isReady))) {
             wasReady = true;
         }

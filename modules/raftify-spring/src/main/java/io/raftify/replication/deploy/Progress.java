@@ -116,7 +116,8 @@ record Progress(
         long majority = ofMajority();
         if (majority != 0 && majority != deciding) {
             return "The switch from build " + name(deciding) + " to " + name(majority) + " waits until " + quorum()
-                    + " of " + votersOf(majority) + " are running and have the leader's state." + rehearsal(majority);
+                    + " of " + votersOf(majority) + " are running and have the leader's state." + rehearsal(majority)
+                    + catchingUp(majority);
         }
         return "Build " + name(deciding) + " decides until " + quorum() + " voters run another. Deploy "
                 + name(deciding)
@@ -139,6 +140,13 @@ record Progress(
                 ? ""
                 : " Commands continue with build " + name(deciding) + " until " + late
                         + " can apply the log and write snapshots.";
+    }
+
+    /** Names the voters that no rehearsal counts yet; empty if there are none. */
+    private String catchingUp(long next) {
+        Set<String> behind = matching(report -> report.getBuild() == next && report.getCatchingUp());
+        behind.retainAll(voters);
+        return behind.isEmpty() ? "" : " These voters must first catch up with the log: " + behind + ".";
     }
 
     private Set<String> matching(Predicate<StandingReport> test) {

@@ -189,6 +189,7 @@ final class Shell {
 
     StandingReport report() {
         return Messages.write(ask(Agreement::report))
+                .setCatchingUp(ask(Agreement::isCatchingUp))
                 .setMayStandBy(peers.mayStandBy())
                 .setKnowsEarlierRelease(peers.knowsPeerWithoutAgreement())
                 .setKnowsPreview5(peers.knowsPreview5())

@@ -123,6 +123,9 @@ final class Watch {
         describeMember();
         describeCluster();
         describeExposure();
+        if (caughtUp && shell.rules().isCatchingUp()) {
+            shell.step(new Event.CaughtUp());
+        }
         if (leaving != isLeaving()) {
             leaving = !leaving;
             shell.step(new Event.Leaving(leaving));

@@ -29,6 +29,9 @@ final class Member {
     /** In milliseconds, like all times. */
     static final int ELECTION_TIMEOUT = 1_000;
 
+    /** A member has caught up once it has reached a read index within this time. */
+    static final int CATCH_UP_TRY = 2_000;
+
     /** Longer than every timeout and every back-off. */
     static final int HOUR = 3_600_000;
 
@@ -94,6 +97,13 @@ final class Member {
     private boolean failsNextWrite;
     private boolean failed;
     private boolean unannouncedPromise;
+    private boolean caughtUp;
+    private boolean catchUpTimesOut;
+
+    /** The read index of the current attempt to catch up, or -1. */
+    private int catchUpIndex = -1;
+
+    private long catchUpBegan;
 
     /** The summary of the state in memory when the member stopped applying; null if it could not read its snapshot. */
     private @Nullable Summary stoppedAt;
@@ -199,6 +209,8 @@ final class Member {
         replayedDifferently = false;
         failsNextCommand = false;
         failed = false;
+        caughtUp = false;
+        catchUpIndex = -1;
         cluster.trace(this, "starts with", build);
         cluster.checker().started(this);
         step(new Event.Promised(promised));
@@ -268,6 +280,11 @@ final class Member {
 
     void slowDownWrites(int millis) {
         writeMillis = millis;
+    }
+
+    /** Lets every attempt to catch up fail, as it does for a standby whose copies take longer than an attempt. */
+    void timeOutCatchUp(boolean timesOut) {
+        catchUpTimesOut = timesOut;
     }
 
     private State.Hash digestOf(State any) {
@@ -701,6 +718,21 @@ final class Member {
         }
     }
 
+    /** Continues the read with which a member finds out that it has caught up. Entries that it has passed over do not count. */
+    private void catchUp() {
+        if (caughtUp || catchUpTimesOut) {
+            return;
+        }
+        if (catchUpIndex < 0 || now - catchUpBegan > CATCH_UP_TRY) {
+            catchUpIndex = cluster.raft().readIndex(this);
+            catchUpBegan = now;
+        }
+        if (catchUpIndex >= 0 && catchUpIndex <= delivered && !isStopped()) {
+            caughtUp = true;
+            step(new Event.CaughtUp());
+        }
+    }
+
     private void serveQuery() {
         if (readIndex < 0 || readIndex > delivered) {
             return;
@@ -738,6 +770,7 @@ final class Member {
             unannouncedPromise = false;
             step(new Event.Promised(promised));
         }
+        catchUp();
         Report report = rehearses ? rules().report() : withoutRehearsal(rules().report());
         if (!report.equals(announced[0])) {
             System.arraycopy(announced, 0, announced, 1, REPORTS_IN_FLIGHT - 1);
