@@ -1,5 +1,6 @@
 package io.raftify.client.threads;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -18,7 +19,13 @@ public final class CallPool implements Executor {
 
     private static final int DEFAULT_SPARES = 256;
     private static final int MAX_SPARES = Short.MAX_VALUE;
-    private static final long IDLE_SECONDS = 10;
+
+    /**
+     * Before Java 19, a full pool corrupts a counter of 16 bits each time it retires an idle worker. After 32,768 times, it starts no worker
+     * again (JDK-8351933, fixed in 17.0.17). With a day, that takes 89 years.
+     */
+    private static final Duration IDLE_TIME =
+            Runtime.version().feature() < 19 ? Duration.ofDays(1) : Duration.ofSeconds(10);
 
     /** Completes the application's futures. Their stages may block, so raftify's own work must not wait for this pool. */
     public static final Executor FUTURES = new CallPool("raftify-future-");
@@ -33,7 +40,7 @@ public final class CallPool implements Executor {
     private final AtomicInteger workers = new AtomicInteger();
     private final ForkJoinPool pool;
 
-    private CallPool(String prefix) {
+    CallPool(String prefix) {
         this.prefix = prefix;
         int parallelism = Math.max(1, ForkJoinPool.getCommonPoolParallelism());
         int spares = Integer.getInteger("java.util.concurrent.ForkJoinPool.common.maximumSpares", DEFAULT_SPARES);
@@ -46,7 +53,7 @@ public final class CallPool implements Executor {
                 /* maximumPoolSize= */ parallelism + Math.max(0, Math.min(spares, MAX_SPARES)),
                 /* minimumRunnable= */ 1,
                 /* saturate= */ null,
-                IDLE_SECONDS,
+                IDLE_TIME.toSeconds(),
                 TimeUnit.SECONDS);
     }
 
