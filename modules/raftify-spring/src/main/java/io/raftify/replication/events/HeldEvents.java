@@ -13,7 +13,7 @@ public final class HeldEvents {
     private final AfterApply target;
     private final StateExits exits;
     private final Exposure exposure;
-    private final Backlog<Held> held = new Backlog<>();
+    private final Backlog<Held> held = new Backlog<>(Held::events);
     private final EventHashes hashes = new EventHashes();
     private int events;
 
