@@ -97,6 +97,7 @@ public final class CallGraph {
     private final Set<Body> found = new HashSet<>();
     private final Deque<Body> unread = new ArrayDeque<>();
     private Predicate<Class<?>> isRead = type -> true;
+    private int maxMethods;
     private boolean mayUseOrder;
 
     /**
@@ -119,6 +120,7 @@ public final class CallGraph {
         this.isLibrary = isLibrary;
         this.unknown = unknown;
         this.strict = strict;
+        this.maxMethods = strict ? MAX_METHODS_OF_A_COMMAND : MAX_METHODS_OF_AN_APPLICATION;
     }
 
     /**
@@ -138,6 +140,11 @@ public final class CallGraph {
     /** Calls still lead to the methods of other classes, but those methods lead nowhere. Call this before adding any code. */
     void restrictTo(Predicate<Class<?>> classes) {
         isRead = classes;
+    }
+
+    /** Makes {@link #complete} throw {@link UnknownReachException} when more methods than this are reachable. */
+    void limitTo(int methods) {
+        maxMethods = methods;
     }
 
     /** Like {@link #instantiate}, for an existing object that only the application's code calls. */
@@ -276,11 +283,10 @@ public final class CallGraph {
 
     /** Reads all methods that have become reachable. */
     public void complete() {
-        int limit = strict ? MAX_METHODS_OF_A_COMMAND : MAX_METHODS_OF_AN_APPLICATION;
         while (!unread.isEmpty()) {
             Body body = unread.remove();
-            if (found.size() > limit) {
-                throw new UnknownReachException("it can run more than " + limit + " methods");
+            if (found.size() > maxMethods) {
+                throw new UnknownReachException("it can run more than " + maxMethods + " methods");
             }
             if (Modifier.isNative(body.method().access)) {
                 unknown.accept(
@@ -299,6 +305,10 @@ public final class CallGraph {
     /** Whether the code that was read may depend on the order of a sorted collection, as iterating does and {@code put} does not. */
     public boolean mayUseOrder() {
         return mayUseOrder;
+    }
+
+    int methodCount() {
+        return found.size();
     }
 
     Set<Node> successors(Node node) {

@@ -15,7 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds out whether a method of a bean can lead to certain other methods. It skips code that it cannot read. Not thread-safe. */
+/**
+ * Finds out whether a method of a bean can lead to certain other methods. It skips code that it cannot read. Not thread-safe.
+ *
+ * <p>A whole call graph is expensive if the method runs a large library. {@link RelevantClasses} is expensive if the bean merely names
+ * one. So the search tries the whole graph first, and needs the relevant classes only if that graph is too large.
+ */
 @NullMarked
 public final class CallSearch {
 
@@ -26,8 +31,15 @@ public final class CallSearch {
     private static final Pattern SAFE_CONTAINERS = Pattern.compile(
             "\\[.*|java\\.util\\.(Optional|ArrayList|(Linked)?Hash(Map|Set)|ImmutableCollections\\$(List|Set|Map)\\w+)");
 
+    /** All whole graphs share this budget, so that twenty jobs with one library do not pay for it twenty times. */
+    private static final int METHODS_OF_ALL_GRAPHS = 2_000;
+
+    /** A graph this small is tried even after the budget is spent. */
+    private static final int METHODS_OF_A_SMALL_GRAPH = 100;
+
     private final Collaborators collaborators;
     private final RelevantClasses relevant;
+    private int remainingMethods = METHODS_OF_ALL_GRAPHS;
 
     /**
      * Prepares the search.
@@ -46,15 +58,36 @@ public final class CallSearch {
                 .toList());
         StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
         this.collaborators = new Collaborators(files.open(), application, code, state, unread -> {}, SAFE_CONTAINERS);
-        this.relevant = RelevantClasses.find(collaborators, beans, wanted);
+        this.relevant = new RelevantClasses(collaborators, beans, wanted);
     }
 
     /** Returns a test for the wanted methods that can run when this method is called on that bean. */
     public Predicate<Method> from(Class<?> bean, Method method) {
         List<Signature> entry = List.of(CallGraph.signatureOf(bean, method));
-        CallGraph graph = collaborators.follow(entry, relevant::contains).graph();
+        CallGraph graph = graphOf(bean, entry);
         Set<Node> reached = Walk.from(entry, node -> graph.successors(node).stream());
         return wanted -> reached.stream().anyMatch(node -> standsFor(node, wanted));
+    }
+
+    private CallGraph graphOf(Class<?> bean, List<Signature> entry) {
+        if (!relevant.hasExamined(bean)) {
+            try {
+                return wholeGraphOf(entry);
+            } catch (RuntimeException | LinkageError tooLargeOrUnreadable) {
+                // If the unreadable code is relevant, the restricted graph throws the same exception.
+                relevant.examine(bean);
+            }
+        }
+        return collaborators.follow(entry, graph -> graph.restrictTo(relevant::contains)).graph();
+    }
+
+    private CallGraph wholeGraphOf(List<Signature> entry) {
+        int limit = Math.max(remainingMethods, METHODS_OF_A_SMALL_GRAPH);
+        // A graph that fails has spent its limit.
+        remainingMethods = 0;
+        CallGraph whole = collaborators.follow(entry, graph -> graph.limitTo(limit)).graph();
+        remainingMethods = limit - whole.methodCount();
+        return whole;
     }
 
     /** The graph has the bodies of the application's methods, and only the calls of a library's. */

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.aop.framework.Advised;
@@ -53,14 +52,14 @@ record Collaborators(
 
     /** Reads all code and objects that the entries lead to. */
     HeldObjects follow(Collection<Signature> entries) {
-        return follow(entries, type -> true);
+        return follow(entries, graph -> {});
     }
 
-    /** The same, but reads only the methods of the accepted classes. */
-    HeldObjects follow(Collection<Signature> entries, Predicate<Class<?>> classes) {
+    /** The same, with a graph that is restricted or limited first. */
+    HeldObjects follow(Collection<Signature> entries, Consumer<CallGraph> bounds) {
         HeldObjects objects = new HeldObjects(files, code::contains, this);
         CallGraph graph = objects.graph();
-        graph.restrictTo(classes);
+        bounds.accept(graph);
         for (Application.Bean bean : application.replicatedBeans()) {
             // A call through an interface reaches the bean only where it was injected.
             graph.receive(bean.type(), named -> !named.isInterface() && code.contains(named));

@@ -77,26 +77,30 @@ final class RelevantClasses {
     private final Deque<Step> pending = new ArrayDeque<>();
     private final Set<Node> relevant = new HashSet<>();
 
-    private RelevantClasses(Collaborators collaborators) {
+    /** Reads no class file yet. */
+    RelevantClasses(Collaborators collaborators, Collection<Class<?>> beans, Collection<Method> wanted) {
         this.collaborators = collaborators;
         collaborators.application().beanTypes().forEach(type -> beanTypes.add(Type.getInternalName(type), type));
-    }
-
-    /** Examines the classes of these beans, and all that they lead to. */
-    static RelevantClasses find(Collaborators collaborators, Collection<Class<?>> beans, Collection<Method> wanted) {
-        RelevantClasses classes = new RelevantClasses(collaborators);
         for (Method method : wanted) {
-            classes.addWanted(method, method.getDeclaringClass());
+            addWanted(method, method.getDeclaringClass());
             beans.stream()
                     .filter(method.getDeclaringClass()::isAssignableFrom)
-                    .forEach(bean -> classes.addWanted(method, bean));
+                    .forEach(bean -> addWanted(method, bean));
         }
-        beans.forEach(classes::nodeOf);
-        collaborators.state().valueClasses().forEach(classes::nodeOf);
-        classes.complete();
-        return classes;
     }
 
+    /** Examines the class of this bean, and all that it leads to. This can make a class relevant that was examined earlier. */
+    void examine(Class<?> bean) {
+        nodeOf(bean);
+        collaborators.state().valueClasses().forEach(this::nodeOf);
+        complete();
+    }
+
+    boolean hasExamined(Class<?> bean) {
+        return nodes.containsKey(Type.getInternalName(bean));
+    }
+
+    /** The answer holds for the methods of the beans that have been examined. */
     boolean contains(Class<?> type) {
         Node node = nodes.get(Type.getInternalName(type));
         return node == null || relevant.contains(node);

@@ -11,29 +11,40 @@ import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.format.CborFormat;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** The search for jobs in an application of three jars, each with its own package root. Each paragraph of a source is a file. */
+/**
+ * The search for jobs in an application of three jars, each with its own package root. Each paragraph of a source is a file. Each case
+ * runs with a small library, and with one whose call graph is too large to build.
+ */
 @NullMarked
 @Tag("extended")
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class JobsWithTokenTests {
 
     private static final String LIBRARY = """
@@ -41,9 +52,13 @@ class JobsWithTokenTests {
 
             class Renderer { public static void render() { Layout.arrange(); } }
 
-            class Layout { static void arrange() { Fonts.load(); } }
+            class Layout { static void arrange() { Phase0.step1(); } PHASES }
 
             class Fonts { static void load() {} }
+
+            class Payments { public static void charge() { Invoices.create(); } }
+
+            class Invoices { static void create() {} }
 
             class Printer { public static void print(Listener listener) { Spooler.finish(listener); } }
 
@@ -95,10 +110,11 @@ class JobsWithTokenTests {
             class Fence { static void check(Object leadership) { ((Leadership) leadership).token(); } }
             """;
 
+    /** Each of these jobs gets a call of {@code Renderer.render()} as its first statement. */
     private static final String APPLICATION = """
             record UsesHelper(Leadership leadership) {
-                @LeaderOnly public void job() { Renderer.render(); new Upload().send(leadership); }
-                @LeaderOnly public void plain() { Renderer.render(); }
+                @LeaderOnly public void job() { new Upload().send(leadership); }
+                @LeaderOnly public void plain() {}
             }
 
             record PassesLambda(Leadership leadership) {
@@ -154,12 +170,12 @@ class JobsWithTokenTests {
             }
 
             class Mailer implements Listener, Runnable {
-                @LeaderOnly public void done() { Renderer.render(); }
-                @LeaderOnly public void run() { Renderer.render(); }
+                @LeaderOnly public void done() {}
+                @LeaderOnly public void run() {}
             }
 
             record CallsMailer(Mailer mailer) {
-                @LeaderOnly public void job() { Renderer.render(); mailer.done(); }
+                @LeaderOnly public void job() { mailer.done(); }
             }
 
             record Tasks(Runnable next) {}
@@ -169,17 +185,42 @@ class JobsWithTokenTests {
             }
 
             class Renders {
-                @LeaderOnly public void plain() { Renderer.render(); }
+                @LeaderOnly public void plain() {}
+            }
+
+            class Batches {
+                @LeaderOnly public void first() {}
+                @LeaderOnly public void second() {}
+                @LeaderOnly public void third() {}
+                @LeaderOnly public void fourth() {}
+                public void pay() { Payments.charge(); }
+            }
+            """;
+
+    /** The only job that does not render. */
+    private static final String CHECKOUT = """
+            class Checkout {
+                @LeaderOnly public void plain() {}
+                public void pay() { Payments.charge(); }
             }
             """;
 
     private static final Pattern TYPE_NAME = Pattern.compile("\\w+ (\\w+)");
+    private static final Pattern START_OF_JOB = Pattern.compile("@LeaderOnly[^{]+\\{");
     private static final List<URL> jars = new ArrayList<>();
 
     private static final class Loader extends URLClassLoader {
 
+        final Set<String> readFiles = new HashSet<>();
+
         Loader() {
             super(jars.toArray(URL[]::new), JobsWithTokenTests.class.getClassLoader());
+        }
+
+        @Override
+        public @Nullable InputStream getResourceAsStream(String name) {
+            readFiles.add(name);
+            return super.getResourceAsStream(name);
         }
 
         boolean hasLoaded(String name) {
@@ -189,13 +230,18 @@ class JobsWithTokenTests {
 
     private final Loader loader = new Loader();
 
-    @BeforeAll
-    static void buildJars(@TempDir Path work) throws IOException {
+    @Parameter
+    boolean largeLibrary;
+
+    @BeforeParameterizedClassInvocation
+    static void buildJars(boolean largeLibrary, @TempDir Path work) throws IOException {
+        jars.clear();
+        String application = START_OF_JOB.matcher(APPLICATION).replaceAll("$0 Renderer.render();") + "\n" + CHECKOUT;
         String leadership = "import io.raftify.leadership.*;";
         List<String> classPath = new ArrayList<>(List.of(System.getProperty("java.class.path")));
-        addJar(work, classPath, "org.paper", "import java.util.*;", LIBRARY);
+        addJar(work, classPath, "org.paper", "import java.util.*;", library(largeLibrary ? 60 : 12));
         addJar(work, classPath, "net.shared", leadership, HELPERS);
-        addJar(work, classPath, "com.shop", leadership + "import org.paper.*; import net.shared.*;", APPLICATION);
+        addJar(work, classPath, "com.shop", leadership + "import org.paper.*; import net.shared.*;", application);
     }
 
     @AfterEach
@@ -241,13 +287,37 @@ class JobsWithTokenTests {
         assertThat(search(beans)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Renders UsesHelper", "UsesEngine org.paper.Engine PassesLambda", "Renders PassesBean FencedListener"})
+    void findsAJobAfterTheSearchOfAnotherBean(String beans) throws Exception {
+        assertThat(search(beans)).isEqualTo(Map.of("job", TokenUse.OWN));
+    }
+
     /** A call graph loads every class that it reaches. */
     @ParameterizedTest
     @ValueSource(strings = {"Renders", "UsesHelper", "CallsMailer Mailer"})
-    void buildsNoCallGraphOfALibraryThatLeadsToNoToken(String beans) throws Exception {
+    void completesTheCallGraphOfALibraryOnlyIfItIsSmall(String beans) throws Exception {
         search(beans);
 
-        assertThat(List.of("org.paper.Layout", "org.paper.Fonts")).noneMatch(loader::hasLoaded);
+        assertThat(loader.hasLoaded("org.paper.Fonts")).isEqualTo(!largeLibrary);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Checkout", "Checkout Renders", "Renders Checkout"})
+    void readsNoLibraryThatOnlyAnotherMethodOfTheBeanUses(String beans) throws Exception {
+        assertThat(search(beans)).isEmpty();
+
+        assertThat(loader.readFiles)
+                .contains("com/shop/Checkout.class")
+                .doesNotContain("org/paper/Payments.class", "org/paper/Invoices.class");
+    }
+
+    /** Only the relevant classes need the file of {@code Payments}. */
+    @Test
+    void allJobsShareOneBudgetOfMethods() throws Exception {
+        assertThat(search("Batches")).isEmpty();
+
+        assertThat(loader.readFiles).contains("org/paper/Payments.class");
     }
 
     /** Returns the jobs that are found in a context of these beans, by the name of their method. */
@@ -270,6 +340,20 @@ class JobsWithTokenTests {
                     .forEach((job, use) -> found.put(job.method().getName(), use));
             return found;
         }
+    }
+
+    /** {@code Layout} runs this many classes of 50 methods before it reaches {@code Fonts}. */
+    private static String library(int classes) {
+        StringBuilder phases = new StringBuilder();
+        for (int phase = 0; phase < classes; phase++) {
+            phases.append("static class Phase%s {".formatted(phase));
+            for (int step = 1; step < 50; step++) {
+                phases.append("static void step%s() { step%s(); }".formatted(step, step + 1));
+            }
+            String next = phase + 1 < classes ? "Phase%s.step1()".formatted(phase + 1) : "Fonts.load()";
+            phases.append("static void step50() { %s; } }".formatted(next));
+        }
+        return LIBRARY.replace("PHASES", phases);
     }
 
     private static void addJar(Path work, List<String> classPath, String packageName, String imports, String source)
