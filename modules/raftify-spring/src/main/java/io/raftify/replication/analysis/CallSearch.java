@@ -78,14 +78,17 @@ public final class CallSearch {
                 relevant.examine(bean);
             }
         }
-        return collaborators.follow(entry, graph -> graph.restrictTo(relevant::contains)).graph();
+        return collaborators
+                .follow(entry, graph -> graph.restrictTo(relevant::contains))
+                .graph();
     }
 
     private CallGraph wholeGraphOf(List<Signature> entry) {
         int limit = Math.max(remainingMethods, METHODS_OF_A_SMALL_GRAPH);
         // A graph that fails has spent its limit.
         remainingMethods = 0;
-        CallGraph whole = collaborators.follow(entry, graph -> graph.limitTo(limit)).graph();
+        CallGraph whole =
+                collaborators.follow(entry, graph -> graph.limitTo(limit)).graph();
         remainingMethods = limit - whole.methodCount();
         return whole;
     }

@@ -49,6 +49,9 @@ public final class EventFeed {
 
     private record Entry(Change change, Set<String> types) {}
 
+    /** Unlike a protobuf message, this record has a size that the backlog can prove. */
+    private record Notice(String topic, String text) {}
+
     private final UnaryOperator<Object> copy;
     private final InexactValues inexact = new InexactValues();
     private final Supplier<EventCodec> codec;
@@ -99,7 +102,7 @@ public final class EventFeed {
 
     void notice(String topic, String text) {
         if (wakeReader != null) {
-            queue(List.of(Changes.Notice.newBuilder().setTopic(topic).setText(text)));
+            queue(List.of(new Notice(topic, text)));
         }
     }
 
@@ -208,8 +211,10 @@ public final class EventFeed {
 
     /** Returns null for an event that no client has asked for since the recording started. */
     private @Nullable Entry entry(Object item) {
-        if (item instanceof Changes.Notice.Builder notice) {
-            return new Entry(Change.newBuilder().setNotice(notice).build(), Set.of());
+        if (item instanceof Notice notice) {
+            Changes.Notice.Builder message =
+                    Changes.Notice.newBuilder().setTopic(notice.topic()).setText(notice.text());
+            return new Entry(Change.newBuilder().setNotice(message).build(), Set.of());
         }
         if (withholdsEvents) {
             return WITHHELD;

@@ -306,7 +306,9 @@ class EventBacklogTests {
         }
 
         private static List<Object> counted(long first, long last) {
-            return LongStream.rangeClosed(first, last).<Object>mapToObj(Counted::new).toList();
+            return LongStream.rangeClosed(first, last)
+                    .<Object>mapToObj(Counted::new)
+                    .toList();
         }
 
         private void awaitHeard(Object event) {

@@ -288,7 +288,12 @@ class JobsWithTokenTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Renders UsesHelper", "UsesEngine org.paper.Engine PassesLambda", "Renders PassesBean FencedListener"})
+    @ValueSource(
+            strings = {
+                "Renders UsesHelper",
+                "UsesEngine org.paper.Engine PassesLambda",
+                "Renders PassesBean FencedListener"
+            })
     void findsAJobAfterTheSearchOfAnotherBean(String beans) throws Exception {
         assertThat(search(beans)).isEqualTo(Map.of("job", TokenUse.OWN));
     }

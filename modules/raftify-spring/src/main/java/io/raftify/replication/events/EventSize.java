@@ -50,8 +50,8 @@ final class EventSize {
     private static final Pattern ZONED_TIMES = Pattern.compile("java\\.time\\.(Offset|Zoned)(Date)?Time");
 
     /** These have at most 16 bytes of fields, and refer to no other object. */
-    private static final Pattern SCALARS = Pattern.compile(
-            "java\\.time\\.(Instant|Duration|Period|LocalDate|LocalTime|Year|YearMonth|MonthDay)"
+    private static final Pattern SCALARS =
+            Pattern.compile("java\\.time\\.(Instant|Duration|Period|LocalDate|LocalTime|Year|YearMonth|MonthDay)"
                     + "|java\\.util\\.(UUID|Optional(Int|Long|Double))");
 
     /**
@@ -61,8 +61,8 @@ final class EventSize {
     private static final Pattern LISTS = Pattern.compile(
             "java\\.util\\.(ArrayList|Arrays\\$ArrayList|ImmutableCollections\\$List(12|N)|Collections\\$(Empty|Singleton)List)");
 
-    private static final Pattern SETS_AND_MAPS = Pattern.compile(
-            "java\\.util\\.((Linked)?Hash|Collections\\$(Empty|Singleton))(Set|Map)"
+    private static final Pattern SETS_AND_MAPS =
+            Pattern.compile("java\\.util\\.((Linked)?Hash|Collections\\$(Empty|Singleton))(Set|Map)"
                     + "|java\\.util\\.ImmutableCollections\\$(Set|Map)(1|12|N)");
 
     /** Adds the size of one object to the walk, and the objects that it refers to. */
@@ -137,7 +137,8 @@ final class EventSize {
     private static Measure ofArray(Class<?> component) {
         if (component.isPrimitive()) {
             int bytesOfEach = component == byte.class ? 1 : FIELD_BYTES;
-            return (array, walk) -> walk.bytes += ARRAY_BYTES + FIELD_BYTES + (long) Array.getLength(array) * bytesOfEach;
+            return (array, walk) ->
+                    walk.bytes += ARRAY_BYTES + FIELD_BYTES + (long) Array.getLength(array) * bytesOfEach;
         }
         return (array, walk) -> {
             walk.bytes += ARRAY_BYTES;
@@ -157,9 +158,11 @@ final class EventSize {
         } else if (ZONED_TIMES.matcher(name).matches() || ZoneId.class.isAssignableFrom(type)) {
             return fixed(ZONED_TIME_BYTES);
         } else if (type == String.class) {
-            return (text, walk) -> walk.bytes += WRAPPED_ARRAY_BYTES + (long) ((String) text).length() * Character.BYTES;
+            return (text, walk) ->
+                    walk.bytes += WRAPPED_ARRAY_BYTES + (long) ((String) text).length() * Character.BYTES;
         } else if (type == BigInteger.class) {
-            return (number, walk) -> walk.bytes += WRAPPED_ARRAY_BYTES + FIELD_BYTES + ((BigInteger) number).bitLength() / Byte.SIZE;
+            return (number, walk) ->
+                    walk.bytes += WRAPPED_ARRAY_BYTES + FIELD_BYTES + ((BigInteger) number).bitLength() / Byte.SIZE;
         } else if (type == BigDecimal.class) {
             return (number, walk) -> walk.addDecimal((BigDecimal) number);
         } else if (type == Optional.class) {
