@@ -89,7 +89,7 @@ public sealed interface Event {
     /** A peer is unreachable or was removed. The shell repeats this event after every election. */
     record Silent(String peer) implements Event {}
 
-    /** These members run, but make no progress. Unlike a silent peer, such a member may still be confirmed. */
+    /** These members run, but make no progress or are still catching up. Unlike a silent peer, such a member may still be confirmed. */
     record Stalled(List<String> members) implements Event {}
 
     /** These are the voters. */

@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the answers of a stalled leader true when it steps aside. The leader names what it has shown, its followers compare that with
@@ -25,8 +24,10 @@ final class SteppingAside {
     private final Shell shell;
     private final Fence fence;
 
-    /** The stalled members, until the rules know them. */
-    private final AtomicReference<Event.@Nullable Stalled> news = new AtomicReference<>();
+    private volatile Set<String> stalled = Set.of();
+
+    /** The members for which the rules do not wait. Used between entries. */
+    private Set<String> unavailable = Set.of();
 
     // Guarded by this.
 
@@ -103,7 +104,7 @@ final class SteppingAside {
     }
 
     void stalled(Collection<String> members) {
-        news.set(new Event.Stalled(List.copyOf(members)));
+        stalled = Set.copyOf(members);
     }
 
     // Between entries
@@ -132,9 +133,16 @@ final class SteppingAside {
     }
 
     void look() {
-        Event.Stalled stalled = news.getAndSet(null);
-        if (stalled != null) {
-            shell.step(stalled);
+        Set<String> now = new TreeSet<>(stalled);
+        // A peer that replays its log moves, but its vote can be minutes away.
+        shell.peers.reports().forEach((peer, report) -> {
+            if (report.getCatchingUp()) {
+                now.add(peer);
+            }
+        });
+        if (!now.equals(unavailable)) {
+            unavailable = now;
+            shell.step(new Event.Stalled(List.copyOf(now)));
         }
         openFenceIfDue();
     }
