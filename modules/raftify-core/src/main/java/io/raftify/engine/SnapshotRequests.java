@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftify.member.common.MemberThreads;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class SnapshotRequests {
     private static final int SPARE_SLOTS = 1_024;
 
     private final AtomicReference<@Nullable Request> waiting = new AtomicReference<>();
+    private final AtomicBoolean hasPlace = new AtomicBoolean();
     private volatile @Nullable FSMCaller queue;
 
     void watch(FSMCaller caller) {
@@ -34,14 +36,18 @@ final class SnapshotRequests {
 
     /** Replaces {@link FSMCaller#onSnapshotSave}. The engine has one request at a time. */
     boolean submit(FSMCaller caller, SaveSnapshotClosure done) {
-        Request request = new Request(caller, done);
-        waiting.set(request);
+        waiting.set(new Request(caller, done));
+        // A long batch has many checkpoints, and a place for each of them would fill the queue.
+        if (!hasPlace.compareAndSet(false, true)) {
+            return true;
+        }
+        Place place = new Place();
         if (caller.hasAvailableCapacity(SPARE_SLOTS)) {
-            request.enqueue();
+            place.enqueue(caller);
         } else {
             // A full queue blocks, and this thread holds a lock without which no snapshot can end.
             MemberThreads.factory("snapshot-request")
-                    .newThread(request::enqueue)
+                    .newThread(() -> place.enqueue(caller))
                     .start();
         }
         return true;
@@ -56,34 +62,41 @@ final class SnapshotRequests {
         }
     }
 
-    /** The place in the queue, which has no effect if the request was served earlier. */
-    private final class Request implements SaveSnapshotClosure {
+    private record Request(FSMCaller caller, SaveSnapshotClosure done) {}
 
-        private final FSMCaller caller;
-        private final SaveSnapshotClosure done;
-        private volatile boolean started;
+    /** The place in the queue. It serves the request that waits when its turn comes, and has no effect if there is none. */
+    private final class Place implements SaveSnapshotClosure {
 
-        Request(FSMCaller caller, SaveSnapshotClosure done) {
-            this.caller = caller;
-            this.done = done;
-        }
+        private boolean reached;
+        private @Nullable Request served;
 
-        void enqueue() {
+        void enqueue(FSMCaller caller) {
             if (!caller.onSnapshotSave(this)) {
                 run(new Status(RaftError.EHOSTDOWN, "The member is closing"));
             }
         }
 
+        private synchronized @Nullable Request request() {
+            if (!reached) {
+                reached = true;
+                // In this order, so that a request which arrives now gets this place or a new one.
+                hasPlace.set(false);
+                served = waiting.getAndSet(null);
+            }
+            return served;
+        }
+
         @Override
         public @Nullable SnapshotWriter start(SnapshotMeta meta) {
-            started = waiting.compareAndSet(this, null);
-            return started ? done.start(meta) : null;
+            Request request = request();
+            return request == null ? null : request.done.start(meta);
         }
 
         @Override
         public void run(Status status) {
-            if (started || waiting.compareAndSet(this, null)) {
-                done.run(status);
+            Request request = request();
+            if (request != null) {
+                request.done.run(status);
             }
         }
     }
