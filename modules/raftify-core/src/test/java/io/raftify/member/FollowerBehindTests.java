@@ -40,6 +40,22 @@ class FollowerBehindTests {
     }
 
     @Test
+    void followerThatReplaysSendsItsCommandsToTheNextLeader() {
+        try (PacedCluster cluster = new PacedCluster(directory, settings -> {})) {
+            cluster.call("n1", 10, 10);
+            cluster.stop("n3");
+            cluster.start("n3", new PacedStateMachine().takes(LONG_COMMAND));
+            cluster.call("n3", 1, 1);
+
+            cluster.stop("n1");
+
+            cluster.call("n3", 1, 1, 1, TestCluster.DEADLINE);
+            cluster.assertBehind("n3");
+            cluster.assertAllCatchUp();
+        }
+    }
+
+    @Test
     void followerStoresMoreEntriesThanTheEngineKeepsInMemory() {
         try (PacedCluster cluster = new PacedCluster(directory, settings -> {})) {
             cluster.state("n3").takes(LONG_COMMAND);

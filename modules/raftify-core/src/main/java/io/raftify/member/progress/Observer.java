@@ -89,6 +89,7 @@ record Observer(
         }
         boolean leads = apply.parking().parked() == null
                 && apply.applier().divergence() == null
+                && apply.applier().checkpoints().refusal() == null
                 && referee().mayTakeOver();
         if (!caughtUp.getAsBoolean()) {
             return leads ? Fitness.STARTING_TO_LEAD : Fitness.STARTING;

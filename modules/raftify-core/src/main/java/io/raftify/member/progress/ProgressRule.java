@@ -227,7 +227,7 @@ final class ProgressRule {
         patience.describe(pulse);
         proof.describe(now, pulse);
 
-        boolean late = isServing(own) && (pulse.getSlowToApply() || pulse.getSlowToStore());
+        boolean late = own.fitness() != Fitness.NONE && (pulse.getSlowToApply() || pulse.getSlowToStore());
         // The peers do not hear of this obstacle, because the leader names itself as the cause.
         Obstacle here = obstacle == Obstacle.NONE && isServing(own) && isUnheard(own) ? Obstacle.LEADER : obstacle;
         boolean serves = here == Obstacle.NONE || (leads && servesOwnCallers(here));
