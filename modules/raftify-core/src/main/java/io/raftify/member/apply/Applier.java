@@ -280,12 +280,14 @@ public final class Applier {
                 park(referee.reason());
             }
             long index = (next == Referee.Next.APPLY ? position : read) + 1;
-            full = next == Referee.Next.APPLY && index <= givenIndex && needsCheckpointBefore(index);
+            // The engine waits for a checkpoint after each entry that it gives, but not within a backlog.
+            full = next == Referee.Next.APPLY && index < givenIndex && checkpoints.mustPause();
             if (next == Referee.Next.WAIT || index > givenIndex || full) {
                 break;
             }
             Consensus.Entry entry = index == givenIndex && newest != null ? newest : storedLog.apply(index);
-            if (entry == null && failStop.reason() != null) {
+            full = next == Referee.Next.APPLY && mustStopAt(index, entry);
+            if (full || (entry == null && failStop.reason() != null)) {
                 break;
             }
             if (next == Referee.Next.APPLY) {
@@ -298,9 +300,16 @@ public final class Applier {
         awaitsCheckpoint = full;
     }
 
-    private boolean needsCheckpointBefore(long index) {
-        // The engine waits for a checkpoint after each entry that it gives, but not within a backlog.
-        return (index < givenIndex && checkpoints.mustPause()) || checkpoints.isAtLimit();
+    /** Entries without a command pass the limit, because queries wait for them too. */
+    private boolean mustStopAt(long index, Consensus.@Nullable Entry entry) {
+        boolean stops = entry != null
+                && checkpoints.isAtLimit()
+                && ExactlyOnce.logged(index, entry.term(), entry.bytes().duplicate())
+                        .hasCommand();
+        if (stops) {
+            checkpoints.warnOfLimit();
+        }
+        return stops;
     }
 
     /** Whether entries that the engine counts as applied have had to wait for a checkpoint. {@link #betweenEntries} applies them. */

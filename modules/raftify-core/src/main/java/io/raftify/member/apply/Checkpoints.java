@@ -49,6 +49,9 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     /** Three eighths of the heap. While checkpoints work, the overlays stay below five of the largest checkpoints. */
     private static final long MAX_OVERLAY_BYTES = 6 * (Runtime.getRuntime().maxMemory() / HEAP_SHARE);
 
+    private static final long MAX_OVERLAY_BYTES_WITH_RESERVE =
+            Runtime.getRuntime().maxMemory() / 2;
+
     private final String self;
     private final FormatLevel format;
     private final BooleanSupplier canSnapshot;
@@ -74,7 +77,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     private boolean pausing;
     private volatile boolean stalled;
     private volatile boolean warnedOfHeap;
-    private boolean warnedOfLimit;
+    private volatile boolean warnedOfLimit;
     private volatile long progressAt;
     private volatile long failedAt;
     private volatile long handOverAt = System.nanoTime() - HAND_OVER_NANOS;
@@ -133,6 +136,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     /** A snapshot was written or restored. Each checkpoint writes its heap state again, so a large one makes them rarer. */
     void snapshotStored(long heapStateBytes) {
         snapshotFailure = null;
+        warnedOfLimit = false;
         storedAt = System.nanoTime();
         this.heapStateBytes = heapStateBytes;
         sizeCheckpoints();
@@ -238,22 +242,28 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     }
 
     /**
-     * Whether no further entry may be applied until a checkpoint succeeds. The limit does not shrink with the free disk space, because a
-     * member with a full disk must still reach the command that clears a map.
+     * Whether no further command may be applied until a checkpoint succeeds. The limit does not shrink with the free disk space, because a
+     * member with a full disk must still reach the command that clears a map. For the same reason, the open reserve raises it.
      */
     boolean isAtLimit() {
-        boolean reached = tables.overlayBytes() > MAX_OVERLAY_BYTES && isFull();
-        String obstacle = reached ? obstacle() : null;
+        long overlay = tables.overlayBytes();
+        return overlay > MAX_OVERLAY_BYTES
+                && (overlay > MAX_OVERLAY_BYTES_WITH_RESERVE || !room.reserve().isOpen())
+                && isFull();
+    }
+
+    /** Logs once until the next checkpoint succeeds. Call between entries. */
+    void warnOfLimit() {
+        String obstacle = obstacle();
         if (obstacle != null && !warnedOfLimit) {
+            warnedOfLimit = true;
             log.warn(
-                    "Member {} applies no more entries, because it cannot write its changed rows to disk ({}). Those rows take"
+                    "Member {} applies no more commands, because it cannot write its changed rows to disk ({}). Those rows take"
                             + " {} MiB of its heap. It continues by itself once you have removed that cause",
                     self,
                     obstacle,
                     tables.overlayBytes() >> 20);
         }
-        warnedOfLimit = reached && (warnedOfLimit || obstacle != null);
-        return reached;
     }
 
     private @Nullable String obstacle() {
@@ -272,7 +282,7 @@ public final class Checkpoints implements ReplicaTables, MemberTables.Owner, Dis
     /** Whether the open reserve overrides a {@link #refusal}: clearing a map drops its overlay, and may be the only remedy. */
     public synchronized boolean hasSpaceInOverlay() {
         DiskReserve reserve = room.reserve();
-        if (!reserve.isOpen() || room.refusal() == null) {
+        if (!reserve.isOpen() || room.refusal() == null || isAtLimit()) {
             return false;
         }
         if (blockedSequence != reserve.sequence()) {

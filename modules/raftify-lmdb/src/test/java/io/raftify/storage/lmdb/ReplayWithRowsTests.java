@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -144,9 +145,14 @@ class ReplayWithRowsTests {
                 if (checkpointsFail) {
                     // The engine's thread says who leads only after it has passed the whole log.
                     await().atMost(DEADLINE).until(() -> node.status().leaderId() != null);
-                    assertThat(warnings.lines()).singleElement().asString().contains("applies no more entries");
+                    assertThat(warnings.lines()).singleElement().asString().contains("applies no more commands");
                     assertThat(state.commands()).isLessThan(COMMANDS / 2);
                     assertThat(node.status().caughtUp()).isFalse();
+
+                    long atLimit = state.commands();
+                    node.openDiskReserve(Set.of("clear"), DEADLINE).join();
+                    await().atMost(DEADLINE).until(() -> state.commands() > atLimit * 5 / 4);
+                    assertThat(state.commands()).isLessThan(COMMANDS / 2);
                     state.failsSnapshots(false);
                 }
                 await().atMost(Duration.ofMinutes(3)).until(() -> node.status().caughtUp());
