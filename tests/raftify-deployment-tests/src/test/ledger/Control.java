@@ -14,8 +14,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import org.springframework.beans.factory.ObjectProvider;
@@ -27,19 +30,35 @@ import org.springframework.stereotype.Component;
 @Component
 class Control implements SmartInitializingSingleton {
 
+    private static final int OPEN_COMMANDS = 256;
+
+    /** The connections that wait while the process is paused. */
+    private static final int BACKLOG = 1_024;
+
     volatile boolean started;
 
     private final Ledger ledger;
     private final RaftLocks locks;
     private final ObjectProvider<RaftNode> member;
+    private final ObjectProvider<History> history;
+    private final ObjectProvider<SlowSnapshots> slowSnapshots;
     private final HttpServer server;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
 
-    Control(Ledger ledger, RaftLocks locks, ObjectProvider<RaftNode> member, @Value("${ledger.port}") int port) throws IOException {
+    Control(
+            Ledger ledger,
+            RaftLocks locks,
+            ObjectProvider<RaftNode> member,
+            ObjectProvider<History> history,
+            ObjectProvider<SlowSnapshots> slowSnapshots,
+            @Value("${ledger.port}") int port)
+            throws IOException {
         this.ledger = ledger;
         this.locks = locks;
         this.member = member;
-        this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        this.history = history;
+        this.slowSnapshots = slowSnapshots;
+        this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), BACKLOG);
     }
 
     @Override
@@ -84,7 +103,14 @@ class Control implements SmartInitializingSingleton {
             case "NOTE" -> run(() -> ledger.note(subject));
             case "STAMP" -> run(() -> ledger.stamp(subject));
             case "REMIND" -> run(() -> ledger.remind(subject, null));
-            case "READ" -> summary(ledger.lines(subject));
+            case "READ" -> summary(ledger.lines(subject)); // -COSTLY
+            case "READ" -> ledger.summary(subject); // +COSTLY
+            case "work" -> run(() -> Work.enabled = Boolean.parseBoolean(subject));
+            case "history" -> run(() -> writeHistory(Integer.parseInt(subject)));
+            case "history-sizes" -> history.getObject().sizes();
+            case "slow-snapshots" -> run(() -> slowSnapshots.getObject().delayBy(Integer.parseInt(subject)));
+            case "hand-over" -> member.getObject().handOverLeadership(Duration.ofSeconds(5));
+            case "standbys" -> member.getObject().deployment().standbys();
             case "lines" -> String.join("\n", ledger.lines(subject));
             case "tag" -> ledger.tag(subject);
             case "lock" -> lock(subject);
@@ -101,6 +127,17 @@ class Control implements SmartInitializingSingleton {
     private static String run(Runnable call) {
         call.run();
         return "";
+    }
+
+    private void writeHistory(int commands) {
+        Deque<CompletableFuture<Integer>> open = new ArrayDeque<>();
+        for (int i = 0; i < commands; i++) {
+            if (open.size() == OPEN_COMMANDS) {
+                open.remove().join();
+            }
+            open.add(history.getObject().append());
+        }
+        open.forEach(CompletableFuture::join);
     }
 
     private static String summary(List<String> lines) {

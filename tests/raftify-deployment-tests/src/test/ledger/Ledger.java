@@ -47,7 +47,9 @@ public class Ledger {
     @ReplicatedCommand(value = "ledger.pay", version = 2) // +VERSION
     public String pay(Payment payment) {
         if (payment.amount() > 50) throw new ArithmeticException("LIMIT"); // +LIMIT
-        String line = payment.id() + ":" + payment.amount();
+        Work.spend(); // +COSTLY
+        String line = payment.id() + ":" + payment.amount(); // -REFACTORING
+        String line = String.join(":", payment.id(), Integer.toString(payment.amount())); // +REFACTORING
         line += ":FEE"; // +FEE
         String result = book(line);
         result += " RESULT"; // +RESULT
@@ -111,6 +113,15 @@ public class Ledger {
             default -> throw new IllegalArgumentException(book);
         };
     }
+
+    // The size and the hash of the payments, without a scan that would hold up commands. The last line comes from the named book.
+    @ReplicatedQuery // +COSTLY
+    public String summary(String book) { // +COSTLY
+        int size = book.equals("RECEIPTS") ? receipts.size() : payments.size(); // +COSTLY
+        if (size == 0) return "0 " + List.of().hashCode(); // +COSTLY
+        String last = book.equals("RECEIPTS") ? receipts.get(size - 1).line() : payments.get(size - 1); // +COSTLY
+        return size + " " + (31 * payments.subList(0, size - 1).hashCode() + last.hashCode()); // +COSTLY
+    } // +COSTLY
 
     private static Row row(String line) {
         return new Row(line); // -STATE_FIELD

@@ -50,7 +50,7 @@ class GateTests {
         String suites = Files.readString(Workspace.CHECKOUT.resolve(".ci/suites.txt"));
 
         assertThat(output).containsPattern("Seeds: " + seeds);
-        assertThat(calls()).hasSize(11).allSatisfy(call -> {
+        assertThat(calls()).hasSize(12).allSatisfy(call -> {
             assertThat(call).containsPattern(seeds);
             assertThat(suites).contains("\n" + partOf(call) + " ");
         });
@@ -61,7 +61,7 @@ class GateTests {
         gate().successfully();
 
         assertThat(partsWith("raftify.release.only")).containsExactly("upgrade", "checks", "previews", "behavior");
-        assertThat(partsWith("raftify.rounds")).containsExactly("switches", "restarts");
+        assertThat(partsWith("raftify.rounds")).containsExactly("switches", "restarts", "busy");
     }
 
     /** Surefire ignores a name that matches no method. */

@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -88,11 +90,21 @@ final class Audit {
     }
 
     private static void checkOrder(List<Ranked> ranked, List<String> found) {
+        Queue<Ranked> byEnd = new PriorityQueue<>(Comparator.comparingLong(Ranked::end));
+        byEnd.addAll(ranked);
+        ranked.sort(Comparator.comparingLong(each -> each.call.start()));
+        // Of the calls that have ended before the current one starts, this one has the highest rank.
+        Ranked highest = null;
         for (Ranked later : ranked) {
-            ranked.stream()
-                    .filter(earlier -> earlier.end < later.call.start() && earlier.rank > later.rank)
-                    .findFirst()
-                    .ifPresent(earlier -> found.add("not linearizable: " + later.call + " after " + earlier.call));
+            while (!byEnd.isEmpty() && byEnd.element().end < later.call.start()) {
+                Ranked ended = byEnd.remove();
+                if (highest == null || ended.rank > highest.rank) {
+                    highest = ended;
+                }
+            }
+            if (highest != null && highest.rank > later.rank) {
+                found.add("not linearizable: " + later.call + " after " + highest.call);
+            }
         }
     }
 

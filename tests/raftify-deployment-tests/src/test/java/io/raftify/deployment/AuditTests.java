@@ -3,6 +3,8 @@ package io.raftify.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.deployment.Call.Verb;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,26 @@ class AuditTests {
     void findsReadsOfThePastAndOfTheFuture() {
         assertViolation("not linearizable", audit(List.of("a:60"), FIRST, read(10)));
         assertViolation("not linearizable", audit(List.of("a:60"), FIRST, read(-10, "a:60")));
+    }
+
+    @Test
+    void findsOneWrongAnswerAmongManyOverlappingCalls() {
+        List<String> lines = new ArrayList<>();
+        List<Call> calls = new ArrayList<>();
+        for (int number = 1; number <= 1_000; number++) {
+            lines.add("p" + number + ":60");
+            calls.add(call(Verb.PAY, "p" + number, number, "RETURNED " + number + " p" + number + ":60"));
+        }
+        Collections.reverse(calls);
+        // Payment 500 ends at 505.
+        String[] before500 = lines.subList(0, 499).toArray(String[]::new);
+        Audit audit = new Audit(calls, Map.of(Book.PAYMENTS, lines));
+
+        calls.add(read(505, before500));
+        assertThat(audit.violations()).isEmpty();
+
+        calls.add(read(506, before500));
+        assertThat(audit.violations()).singleElement().asString().startsWith("not linearizable");
     }
 
     @Test

@@ -25,6 +25,10 @@ record Call(
         READ
     }
 
+    boolean isSuccessfulCommand() {
+        return verb != Verb.READ && answer.returned();
+    }
+
     /** Whether the answer or the booked line tells if the deciding build had the edit. */
     boolean reveals(Edit edit) {
         return switch (edit) {

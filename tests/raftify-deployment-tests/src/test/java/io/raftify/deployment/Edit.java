@@ -20,7 +20,11 @@ enum Edit {
     STATE_FIELD,
     NEW_COMMAND,
     /** Payments have version 2 and an upcaster. */
-    VERSION;
+    VERSION,
+    /** A payment takes 10 ms, and only the payments and receipts can be read. Every build of a {@link BusyCluster} has this edit. */
+    COSTLY,
+    /** Payments have other code, but the same result and the same effect. */
+    REFACTORING;
 
     /** Whether the edit changes the state without changing any result. */
     boolean isSilent() {

@@ -150,7 +150,7 @@ final class FaultyRollout {
         elapse(random.nextInt(1 << (5 + random.nextInt(7))));
     }
 
-    private static void elapse(int millis) {
+    static void elapse(int millis) {
         new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
                 .join();

@@ -32,6 +32,13 @@ final class Instance {
             .proxy(HttpClient.Builder.NO_PROXY)
             .build();
 
+    /** The server keeps idle connections, because a call would fail if its connection were closed at that moment. */
+    private static final List<String> OPTIONS = List.of(
+            "-Xmx256m",
+            "-Dsun.net.httpserver.nodelay=true",
+            "-Dsun.net.httpserver.maxIdleConnections=10000",
+            "-Dsun.net.httpserver.idleInterval=3600");
+
     final String name;
     final ChildProcess process;
 
@@ -61,7 +68,7 @@ final class Instance {
             arguments.add("--ledger.note-suffix=:SETTING");
         }
         ProcessBuilder builder = Processes.quickJava(
-                List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true"),
+                OPTIONS,
                 libraries() + File.pathSeparator + next.classes(),
                 "com.example.ledger.LedgerApplication",
                 arguments);
@@ -78,13 +85,17 @@ final class Instance {
 
     /** Stops new calls and waits for the open ones, as a load balancer does, and then sends SIGTERM. */
     void drainAndTerminate() {
+        inRotation = false;
         rotation.writeLock().lock();
         try {
-            inRotation = false;
+            process.terminate();
         } finally {
             rotation.writeLock().unlock();
         }
-        process.terminate();
+    }
+
+    boolean isInRotation() {
+        return inRotation;
     }
 
     void ifInRotation(Runnable call) {

@@ -13,8 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -24,6 +26,9 @@ import org.springframework.util.FileSystemUtils;
 
 /** Three member processes and their clients. Members reach each other through relays, so partitions need no privileges. */
 final class LedgerCluster implements AutoCloseable {
+
+    /** @param time from {@link System#nanoTime()} */
+    record Event(long time, String text) {}
 
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -35,6 +40,9 @@ final class LedgerCluster implements AutoCloseable {
 
     /** The members that are partitioned from the others. */
     final Set<String> isolated = ConcurrentHashMap.newKeySet();
+
+    /** What the test has logged. */
+    final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     private final List<Integer> raftPorts = FreePorts.find(NAMES.size());
     private final List<Integer> servicePorts = FreePorts.find(NAMES.size());
@@ -170,6 +178,7 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     void log(String event) {
+        events.add(new Event(System.nanoTime(), event));
         System.out.println(Instant.now() + " " + work.getFileName() + ": " + event);
     }
 

@@ -19,6 +19,8 @@ record Round(Edit visible, Set<Edit> edits, Edit third, Twist twist, boolean inR
     static final List<Edit> VISIBLE =
             List.of(Edit.LIMIT, Edit.FEE, Edit.RESULT, Edit.SILENT_HEAP, Edit.SILENT_STORED, Edit.SETTING);
 
+    private static final List<Edit> DEPLOYED = List.copyOf(EnumSet.complementOf(EnumSet.of(Edit.COSTLY, Edit.REFACTORING)));
+
     /** The position of the member that keeps the previous build longest. */
     static final int LAST = 2;
 
@@ -38,7 +40,7 @@ record Round(Edit visible, Set<Edit> edits, Edit third, Twist twist, boolean inR
         Set<Edit> edits = EnumSet.of(visible);
         // Any other edit would make another build by itself.
         for (int more = visible == Edit.SETTING ? 0 : random.nextInt(4); more > 0; more--) {
-            edits.add(List.of(Edit.values()).get(random.nextInt(Edit.values().length)));
+            edits.add(DEPLOYED.get(random.nextInt(DEPLOYED.size())));
         }
         // A setting counts as another build only after all members have run the same code.
         List<Edit> unused = VISIBLE.stream()

@@ -46,10 +46,15 @@ final class Traffic implements AutoCloseable {
     private final List<CompletableFuture<Void>> callers = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** @param callable which instances get calls */
-    Traffic(LedgerCluster cluster, long seed, Predicate<Instance.Status> callable) {
+    /** Has no callers of its own, and records the calls of others. */
+    Traffic(LedgerCluster cluster) {
         this.cluster = cluster;
         this.supported = cluster.members.get(0).build().edits();
+    }
+
+    /** @param callable which instances get calls */
+    Traffic(LedgerCluster cluster, long seed, Predicate<Instance.Status> callable) {
+        this(cluster);
         Random seeds = new Random(seed);
         for (Instance instance : cluster.instances()) {
             for (int i = 0; i < CALLERS_PER_INSTANCE; i++) {
@@ -110,6 +115,18 @@ final class Traffic implements AutoCloseable {
                 answer);
         calls.add(call);
         return answer;
+    }
+
+    /** Records a call that has reached no instance. */
+    void reject(Verb verb, Book book, String reason) {
+        long now = System.nanoTime();
+        Answer answer = new Answer(Answer.Kind.REJECTED, reason);
+        calls.add(new Call("nobody", verb, book, "nobody-" + ids.incrementAndGet(), 0, now, now, false, answer));
+    }
+
+    /** The calls that have ended. */
+    List<Call> calls() {
+        return List.copyOf(calls);
     }
 
     private boolean isPremature(Instance instance, Verb verb) {

@@ -1,0 +1,146 @@
+package io.raftify.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftify.deployment.Availability.Uptime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Three members with the default settings, whose commands take 10 ms and arrive at 70% of the capacity. */
+final class BusyCluster {
+
+    interface Scenario {
+        void run(BusyCluster busy) throws IOException, InterruptedException;
+    }
+
+    /** One request writes at most this many commands, so that it ends within its timeout. */
+    private static final int HISTORY_PER_REQUEST = 2_000;
+
+    final LedgerCluster cluster;
+    final Traffic traffic;
+    final Arrivals arrivals;
+
+    private final int history;
+    private long from = System.nanoTime();
+    private @Nullable Long to;
+
+    private BusyCluster(LedgerCluster cluster, int history) {
+        this.cluster = cluster;
+        this.history = history;
+        this.traffic = new Traffic(cluster);
+        this.arrivals = new Arrivals(cluster, traffic);
+    }
+
+    /**
+     * Runs the scenario under load. A failure has the timeline in its message. The timeline, the calls and the members' logs stay in
+     * {@code target/deployments}.
+     *
+     * @param history the number of commands that the log holds before the load begins
+     */
+    static void run(String name, int history, List<String> properties, Scenario scenario)
+            throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(properties);
+        all.add("ledger.history=true");
+        try (LedgerCluster cluster = new LedgerCluster(name, all.toArray(String[]::new))) {
+            cluster.start(Build.compile(Set.of(Edit.COSTLY), cluster.work));
+            withoutCost(cluster, () -> writeHistory(cluster, history));
+            new BusyCluster(cluster, history).observe(scenario);
+        }
+    }
+
+    private static void writeHistory(LedgerCluster cluster, int commands) {
+        Instance leader = cluster.leader();
+        for (int left = commands; left > 0; left -= HISTORY_PER_REQUEST) {
+            leader.require("history " + Math.min(left, HISTORY_PER_REQUEST));
+        }
+        cluster.log("the log holds " + commands + " commands");
+    }
+
+    private void observe(Scenario scenario) throws IOException, InterruptedException {
+        try (traffic) {
+            try {
+                traffic.awaitServing();
+                cluster.await(
+                        "all members have the current state", () -> current().size() == cluster.members.size());
+                from = System.nanoTime();
+                scenario.run(this);
+            } finally {
+                stopArrivals();
+            }
+        } catch (AssertionError | RuntimeException failure) {
+            throw new AssertionError(
+                    failure.getMessage() + "\nThe logs are in " + cluster.work + ". "
+                            + timeline().text(),
+                    failure);
+        } finally {
+            Files.writeString(cluster.work.resolve("timeline.txt"), timeline().text());
+        }
+    }
+
+    Build compile(Edit edit) throws IOException {
+        return Build.compile(EnumSet.of(Edit.COSTLY, edit), cluster.work);
+    }
+
+    /** Lets all members catch up within seconds, where a replay at its full cost would take many minutes. */
+    void catchUp() {
+        cluster.log("commands cost nothing until all members have caught up");
+        withoutCost(cluster, () -> {});
+        cluster.log("commands take 10 ms again");
+    }
+
+    private static void withoutCost(LedgerCluster cluster, Runnable action) {
+        askAll(cluster, "work false");
+        action.run();
+        cluster.members.forEach(cluster::awaitReady);
+        // A ready member can still be thousands of such commands behind. It answers a query only after them.
+        askAll(cluster, "READ " + Book.PAYMENTS);
+        askAll(cluster, "work true");
+    }
+
+    private static void askAll(LedgerCluster cluster, String request) {
+        for (Instance member : cluster.members) {
+            cluster.await(
+                    member + " answers '" + request + "'",
+                    () -> member.ask(request).returned());
+        }
+    }
+
+    /** Ends the load, and checks every answer against the final state of all members. */
+    Audit finishAndVerify() throws IOException, InterruptedException {
+        stopArrivals();
+        catchUp();
+        for (Instance member : cluster.members) {
+            assertThat(member.require("history-sizes"))
+                    .as("the commands and rows of the history on %s", member)
+                    .isEqualTo(history + " " + history);
+        }
+        return traffic.finishAndVerify();
+    }
+
+    private void stopArrivals() throws InterruptedException {
+        if (to == null) {
+            to = System.nanoTime();
+            arrivals.stop();
+        }
+    }
+
+    /** The members that have kept the current state. */
+    Set<String> current() {
+        Availability availability = timeline().availability();
+        return availability.currentAt(availability.to);
+    }
+
+    Timeline timeline() {
+        List<Call> calls = traffic.calls();
+        List<Uptime> uptimes = arrivals.probes.stream()
+                .flatMap(probe -> probe.uptimes().stream())
+                .toList();
+        Availability availability = new Availability(uptimes, calls, from, to == null ? System.nanoTime() : to);
+        return new Timeline(availability, calls, List.copyOf(cluster.events));
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftify.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Kills, pauses and restarts members, transfers the leadership and rolls out a build, while calls arrive at 70% of the capacity. The next
+ * fault does not wait until a member has caught up. For a longer series, run
+ * {@code .ci/run busy -Dtest=BusyDayTests -Draftify.test.seed=100 -Draftify.rounds=20}.
+ *
+ * <p>Every answer must agree with the final state, and some command must succeed in every 5 s. The only exceptions are those of
+ * {@link Availability.Excuse}. The manual has further ones, which this test does not grant:
+ *
+ * <ul>
+ *   <li>A stalled leader can stay for up to 80 s. The day has no long query, no backup and no slow disk.
+ *   <li>A leader can be unverified after a crash during a deployment, or after a result has varied. The rollout meets no fault, and all
+ *       commands are deterministic.
+ *   <li>A switch to a build that changes results pauses commands for one copy and one snapshot. The state is small, so those must fit into
+ *       the limit.
+ *   <li>A member that replays does not install the leader's snapshot before its batch ends. No member is down for long enough to need one.
+ * </ul>
+ */
+@Tag("slow")
+@DisabledOnOs(OS.WINDOWS)
+class BusyDayTests {
+
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
+
+    static LongStream seeds() {
+        long first = Long.getLong("raftify.test.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void everyAnswerStaysTrueAndAMajorityWithTheCurrentStateServes(long seed) throws IOException, InterruptedException {
+        DayPlan plan = DayPlan.of(seed);
+        System.out.println("seed " + seed + ": " + plan);
+        BusyCluster.run("busy-" + seed, plan.history(), List.of(), busy -> {
+            new BusyDay(busy).run(plan, busy.compile(plan.edit()));
+            Audit audit = busy.finishAndVerify();
+
+            Timeline timeline = busy.timeline();
+            assertThat(timeline.outages(OUTAGE))
+                    .as("outages with seed %d", seed)
+                    .isEmpty();
+            assertThat(audit.periods(Edit.FEE))
+                    .as("whether the fee applied")
+                    .isEqualTo(plan.edit() == Edit.FEE ? List.of(false, true) : List.of(false));
+            Availability availability = timeline.availability();
+            assertThat(availability.excused().values().stream().reduce(Duration.ZERO, Duration::plus))
+                    .as("the time in which the cluster did not have to serve")
+                    .isLessThan(
+                            Duration.ofNanos(availability.to - availability.from).dividedBy(2));
+        });
+    }
+}

@@ -1,0 +1,34 @@
+package com.example.ledger;
+
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.StoredMap;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.stereotype.Component;
+
+/** Commands that lengthen a replay. Like a payment, each has a cost, and writes a heap field and a stored map. */
+@Component
+@ConditionalOnProperty("ledger.history")
+public class History {
+
+    @ReplicatedState
+    private int commands;
+
+    @ReplicatedState
+    private final StoredMap<Integer, String> rows = StoredMap.create();
+
+    @ReplicatedCommand("history.append")
+    public CompletableFuture<Integer> append() {
+        Work.spend();
+        commands++;
+        rows.put(commands, "row " + commands);
+        return CompletableFuture.completedFuture(commands);
+    }
+
+    @ReplicatedQuery
+    public String sizes() {
+        return commands + " " + rows.size();
+    }
+}
