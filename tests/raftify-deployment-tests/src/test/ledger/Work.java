@@ -1,5 +1,7 @@
 package com.example.ledger;
 
+import io.raftify.annotation.Deterministic;
+
 /** The cost of a command. It sleeps, so that three members can be busy on a machine with fewer cores. */
 final class Work {
 
@@ -10,6 +12,7 @@ final class Work {
 
     private Work() {}
 
+    @Deterministic("The sleep changes neither the state nor a result")
     static void spend() {
         if (enabled) {
             try {

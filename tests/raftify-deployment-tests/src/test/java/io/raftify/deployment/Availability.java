@@ -41,9 +41,6 @@ final class Availability {
 
     private static final int MAJORITY = 2;
 
-    /** A member that answers a linearizable query within this time is at most that far behind. */
-    private static final Duration PROMPT = Duration.ofSeconds(1);
-
     final long from;
     final long to;
 
@@ -68,13 +65,13 @@ final class Availability {
         }
     }
 
+    /** A member is no further behind than its linearizable query takes. */
     private static boolean showsCurrentState(Call call, Uptime uptime) {
         return call.verb() == Verb.READ
-                && call.answer().returned()
+                && call.returnedPromptly()
                 && call.caller().equals(uptime.member())
                 && uptime.contains(call.start())
-                && uptime.contains(call.end())
-                && call.end() - call.start() <= PROMPT.toNanos();
+                && uptime.contains(call.end());
     }
 
     /** The members that have kept the current state. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.deployment.Availability.Uptime;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,8 +19,14 @@ final class BusyCluster {
         void run(BusyCluster busy) throws IOException, InterruptedException;
     }
 
+    /** Some command must succeed within this time. */
+    static final Duration OUTAGE = Duration.ofSeconds(5);
+
     /** One request writes at most this many commands, so that it ends within its timeout. */
     private static final int HISTORY_PER_REQUEST = 2_000;
+
+    /** The scenario begins after this many prompt answers in a row. */
+    private static final int WARM_CALLS = 200;
 
     final LedgerCluster cluster;
     final Traffic traffic;
@@ -64,22 +71,31 @@ final class BusyCluster {
     private void observe(Scenario scenario) throws IOException, InterruptedException {
         try (traffic) {
             try {
-                traffic.awaitServing();
-                cluster.await(
-                        "all members have the current state", () -> current().size() == cluster.members.size());
+                cluster.await("the members keep up with the load, which needs two idle cores", this::keepsUp);
                 from = System.nanoTime();
                 scenario.run(this);
             } finally {
                 stopArrivals();
             }
         } catch (AssertionError | RuntimeException failure) {
+            // A wait can time out because of an outage, before the scenario has checked for one.
+            Timeline timeline = timeline();
             throw new AssertionError(
-                    failure.getMessage() + "\nThe logs are in " + cluster.work + ". "
-                            + timeline().text(),
+                    "%s%nOutages: %s%nThe logs are in %s. %s"
+                            .formatted(failure.getMessage(), timeline.outages(OUTAGE), cluster.work, timeline.text()),
                     failure);
         } finally {
             Files.writeString(cluster.work.resolve("timeline.txt"), timeline().text());
         }
+    }
+
+    /** The first calls are slow, because the JVMs still load and compile code. */
+    private boolean keepsUp() {
+        List<Call> calls = traffic.calls();
+        return calls.size() >= WARM_CALLS
+                && calls.subList(calls.size() - WARM_CALLS, calls.size()).stream()
+                        .allMatch(Call::returnedPromptly)
+                && current().size() == cluster.members.size();
     }
 
     Build compile(Edit edit) throws IOException {

@@ -33,8 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisabledOnOs(OS.WINDOWS)
 class BusyDayTests {
 
-    private static final Duration OUTAGE = Duration.ofSeconds(5);
-
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
         return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
@@ -50,7 +48,7 @@ class BusyDayTests {
             Audit audit = busy.finishAndVerify();
 
             Timeline timeline = busy.timeline();
-            assertThat(timeline.outages(OUTAGE))
+            assertThat(timeline.outages(BusyCluster.OUTAGE))
                     .as("outages with seed %d", seed)
                     .isEmpty();
             assertThat(audit.periods(Edit.FEE))

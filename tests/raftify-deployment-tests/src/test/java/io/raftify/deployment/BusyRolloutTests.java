@@ -30,13 +30,16 @@ class BusyRolloutTests {
             Audit audit = busy.finishAndVerify();
 
             Timeline timeline = busy.timeline();
+            List<Call> failures = audit.failures().stream()
+                    .filter(call -> call.end() >= timeline.availability().from)
+                    .toList();
             assertSoftly(softly -> {
                 softly.assertThat(timeline.outages(PAUSE)).as("pauses").isEmpty();
                 softly.assertThat(timeline.availability().excused())
                         .as("the times without a majority that has the current state")
                         .isEmpty();
-                softly.assertThat(audit.failures().stream().limit(3))
-                        .as("%d failed calls", audit.failures().size())
+                softly.assertThat(failures.stream().limit(3))
+                        .as("%d failed calls", failures.size())
                         .isEmpty();
             });
         });

@@ -1,5 +1,7 @@
 package io.raftify.deployment;
 
+import java.time.Duration;
+
 /**
  * One finished call. Times are from {@link System#nanoTime()}.
  *
@@ -23,6 +25,10 @@ record Call(
         STAMP,
         REMIND,
         READ
+    }
+
+    boolean returnedPromptly() {
+        return answer.returned() && end - start <= Duration.ofSeconds(1).toNanos();
     }
 
     boolean isSuccessfulCommand() {
