@@ -2,7 +2,7 @@ package io.raftify.benchmarks.deploy;
 
 import org.springframework.stereotype.Component;
 
-/** Three builds of one bean. Spring would register all of them if they were nested in their superclass. */
+/** Four builds of one bean. Spring would register all of them if they were nested in their superclass. */
 final class Builds {
 
     private Builds() {}
@@ -23,6 +23,16 @@ final class Builds {
         @Override
         protected int fee(int amount) {
             return Math.min(1, amount / 51);
+        }
+    }
+
+    /** Has the same results too. A row with its own build leaves the next row something to deploy. */
+    @Component("accounts")
+    static class Rewritten extends Payments {
+
+        @Override
+        protected int fee(int amount) {
+            return amount <= 50 ? 0 : 1;
         }
     }
 

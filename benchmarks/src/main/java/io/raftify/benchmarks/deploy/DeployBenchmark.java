@@ -1,6 +1,7 @@
 package io.raftify.benchmarks.deploy;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.deploy.Rollout.Cost;
 import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.HostProcess;
@@ -21,24 +22,28 @@ public final class DeployBenchmark {
 
     private static final String USAGE = """
             benchmarks/run-deploy [options]
-              --rows A,B    any of throughput, queries, canary, unchanged, changed (all)
+              --rows A,B    any of throughput, queries, canary, busy, unchanged, changed (all)
               --entries N   in the stored map (10000000)
-              --rate N      commands per second during a rollout (500)
+              --rate N      commands per second during the rollouts of unchanged and changed (500)
               --callers N   concurrent callers on a member (64)
               --rounds N    measurements of each row (4)
-              --rollouts N  measurements of unchanged and changed, which alternate between forward and back (as --rounds)
+              --rollouts N  measurements of busy, unchanged and changed, which alternate between forward and back (as --rounds)
               --seconds N   length of a measurement, and of the pause after each replaced member (10)
               --warm-up N   seconds of unmeasured load on each cluster; each canary gets half of that (60)
               --jvm OPTION  for the members, after -Xmx256m; repeatable, and -D sets a property
               --work DIR    parent of the run's directory (benchmarks/target/deploy)
+            The row busy deploys a build with the same results, under commands of 10 ms at 70% of the capacity.
             With --jvm -Dbenchmarks.snapshot-seconds=7, every snapshot takes that much longer.
             With BENCHMARKS_BASELINE set to a compiled checkout, every row also measures that.
             The rows canary and changed need a baseline of preview 5 or later.
             """;
 
-    private static final List<String> ROWS = List.of("throughput", "queries", "canary", "unchanged", "changed");
+    private static final List<String> ROWS = List.of("throughput", "queries", "canary", "busy", "unchanged", "changed");
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** The commands per second that use 70% of the capacity. */
+    private static final int BUSY_RATE = 700 / Payments.COSTLY_MILLIS;
 
     private final Settings settings;
     private final List<String> rows;
@@ -138,11 +143,14 @@ public final class DeployBenchmark {
             if (rows.contains("canary")) {
                 canaries();
             }
+            if (rows.contains("busy")) {
+                rollouts("Same results at 70% of the capacity", new Builds.Rewritten(), BUSY_RATE, Cost.COSTLY);
+            }
             if (rows.contains("unchanged")) {
-                rollouts("Same results", new Builds.Refactored());
+                rollouts("Same results", new Builds.Refactored(), rate, Cost.CHEAP);
             }
             if (rows.contains("changed")) {
-                rollouts("Changed rule", new Builds.Edited());
+                rollouts("Changed rule", new Builds.Edited(), rate, Cost.CHEAP);
             }
         } finally {
             for (BeanCluster cluster : clusters) {
@@ -191,7 +199,7 @@ public final class DeployBenchmark {
         int callers = settings.callers();
         int entries = settings.entries();
         return cluster.leader().call(host -> {
-            host.startCallers(callers, Rollout.payments(host, entries));
+            host.startCallers(callers, Rollout.payments(host, entries, Cost.CHEAP));
             return host.stopCallersAfter(time);
         });
     }
@@ -234,10 +242,12 @@ public final class DeployBenchmark {
         }
     }
 
-    private void rollouts(String row, Payments next) throws Exception {
+    private void rollouts(String row, Payments next, int perSecond, Cost cost) throws Exception {
         List<Side> sides = new ArrayList<>();
+        List<Rollout> all = new ArrayList<>();
         for (BeanCluster cluster : clusters) {
-            Rollout rollout = new Rollout(cluster, settings, rate);
+            Rollout rollout = new Rollout(cluster, settings, perSecond, cost, new ArrayList<>());
+            all.add(rollout);
             List<Measurement> done = new ArrayList<>();
             sides.add(new Side(
                     cluster.name(), time -> rollout.to(done.size() % 2 == 0 ? next : new Builds.Original()), done));
@@ -250,6 +260,15 @@ public final class DeployBenchmark {
                 calls -> calls.micros(100) * 1e3 / ELECTION_TIMEOUT.toNanos());
         report(row + ": p99 in ms", sides, "%.0f", calls -> calls.micros(99) / 1e3);
         report(row + ": seconds, with the pauses", sides, "%.0f", Measurement::seconds);
+        for (Rollout rollout : all) {
+            double[] seconds = rollout.secondsUntilReady().stream()
+                    .mapToDouble(Double::doubleValue)
+                    .toArray();
+            table.add(
+                    row + ": seconds until a member is ready, "
+                            + rollout.cluster().name(),
+                    Spread.text("%.1f", seconds));
+        }
     }
 
     private void measure(String row, List<Side> sides, int rounds) throws Exception {

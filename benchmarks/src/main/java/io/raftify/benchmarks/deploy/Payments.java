@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.deploy;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -13,6 +14,8 @@ import org.springframework.context.annotation.Import;
 @Import(SlowSnapshots.class)
 abstract class Payments extends Accounts.Stored {
 
+    static final int COSTLY_MILLIS = 10;
+
     /** Empty, except beside a {@link Canary}. */
     @ReplicatedState
     private final Map<Long, Long> points = new HashMap<>();
@@ -24,6 +27,22 @@ abstract class Payments extends Accounts.Stored {
         int charged = amount + fee(amount);
         map().put(id, new Account(account.balance() - charged, account.owner()));
         return charged;
+    }
+
+    /** Takes {@link #COSTLY_MILLIS}. It sleeps, so that three members can be busy on a machine with fewer cores. */
+    @ReplicatedCommand("accounts.pay-slowly")
+    public int paySlowly(long id, int amount) {
+        sleep();
+        return pay(id, amount);
+    }
+
+    @Deterministic("The sleep changes neither the state nor a result")
+    private static void sleep() {
+        try {
+            Thread.sleep(COSTLY_MILLIS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Replaces all points by that many entries. */

@@ -13,8 +13,18 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.HdrHistogram.Histogram;
 
-/** Replaces three members in turn, the leader last, while the other two share a fixed rate of commands. */
-record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
+/**
+ * Replaces three members in turn, the leader last, while the other two share a fixed rate of commands.
+ *
+ * @param secondsUntilReady receives, for each replaced member, the time from its shutdown until it is ready
+ */
+record Rollout(BeanCluster cluster, Settings settings, int perSecond, Cost cost, List<Double> secondsUntilReady) {
+
+    /** Which command the callers use. */
+    enum Cost {
+        CHEAP,
+        COSTLY
+    }
 
     static final int LARGEST_AMOUNT = 100;
 
@@ -34,6 +44,7 @@ record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
             others.remove(replaced);
             others.forEach(this::startCallers);
             double replacing = cluster.replace(replaced, build.getClass());
+            secondsUntilReady.add(replacing);
             seconds += replacing + settings.time().toSeconds();
             warmUp(cluster.members().get(replaced));
             Thread.sleep(settings.time().toMillis());
@@ -70,8 +81,10 @@ record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
         int callers = settings.callers();
         int entries = settings.entries();
         int share = Math.max(1, perSecond / 2);
+        // The task is serialized, so it must not refer to this record.
+        Cost chosen = cost;
         member.run(host -> {
-            Runnable pay = payments(host, entries);
+            Runnable pay = payments(host, entries, chosen);
             Payments payments = host.bean(Payments.class);
             host.startPacedCallers(callers, share, () -> {
                 pay.run();
@@ -82,10 +95,15 @@ record Rollout(BeanCluster cluster, Settings settings, int perSecond) {
         });
     }
 
-    static Runnable payments(Host host, int entries) {
+    static Runnable payments(Host host, int entries, Cost cost) {
         Payments payments = host.bean(Payments.class);
-        return () -> payments.pay(
-                ThreadLocalRandom.current().nextInt(entries),
-                1 + ThreadLocalRandom.current().nextInt(LARGEST_AMOUNT));
+        return () -> {
+            int id = ThreadLocalRandom.current().nextInt(entries);
+            int amount = 1 + ThreadLocalRandom.current().nextInt(LARGEST_AMOUNT);
+            switch (cost) {
+                case CHEAP -> payments.pay(id, amount);
+                case COSTLY -> payments.paySlowly(id, amount);
+            }
+        };
     }
 }
