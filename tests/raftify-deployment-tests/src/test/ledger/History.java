@@ -19,7 +19,8 @@ public class History {
     @ReplicatedState
     private final StoredMap<Integer, String> rows = StoredMap.create();
 
-    @ReplicatedCommand("history.append")
+    /** The timeout is long, because a member that has just started would refuse a burst otherwise. */
+    @ReplicatedCommand(value = "history.append", timeout = "50s")
     public CompletableFuture<Integer> append() {
         Work.spend();
         commands++;

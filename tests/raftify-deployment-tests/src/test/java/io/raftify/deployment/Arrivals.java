@@ -37,8 +37,9 @@ final class Arrivals {
 
     Arrivals(LedgerCluster cluster, Traffic traffic) {
         this.traffic = traffic;
-        this.probes =
-                cluster.members.stream().map(member -> new Probe(cluster, member)).toList();
+        this.probes = cluster.members.stream()
+                .map(member -> new Probe(cluster, member))
+                .toList();
         // Each probe can block one thread.
         this.timers = Executors.newScheduledThreadPool(probes.size() + 1);
         for (Probe probe : probes) {

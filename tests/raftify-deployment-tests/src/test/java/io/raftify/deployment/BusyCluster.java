@@ -20,7 +20,7 @@ final class BusyCluster {
     }
 
     /** Some command must succeed within this time. */
-    static final Duration OUTAGE = Duration.ofSeconds(5);
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
 
     /** One request writes at most this many commands, so that it ends within its timeout. */
     private static final int HISTORY_PER_REQUEST = 2_000;
@@ -136,6 +136,12 @@ final class BusyCluster {
                     .isEqualTo(history + " " + history);
         }
         return traffic.finishAndVerify();
+    }
+
+    void verifyNoOutage() {
+        assertThat(timeline().outages(OUTAGE))
+                .as("outages of %s", cluster.work.getFileName())
+                .isEmpty();
     }
 
     private void stopArrivals() throws InterruptedException {

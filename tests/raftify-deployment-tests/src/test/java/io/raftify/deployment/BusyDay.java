@@ -18,6 +18,8 @@ record BusyDay(BusyCluster busy) {
     void run(DayPlan plan, Build next) {
         List<Fault> faults = plan.faults();
         injectAll(faults.subList(0, plan.rolloutAfter()));
+        // The rollout takes minutes, and a day with an outage has already failed.
+        busy.verifyNoOutage();
         busy.catchUp();
         new Rollout(busy.cluster, busy.traffic).deploy(next, busy.cluster.members, (step, moment, replaced) -> {});
         injectAll(faults.subList(plan.rolloutAfter(), faults.size()));

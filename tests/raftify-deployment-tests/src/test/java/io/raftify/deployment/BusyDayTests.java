@@ -47,18 +47,15 @@ class BusyDayTests {
             new BusyDay(busy).run(plan, busy.compile(plan.edit()));
             Audit audit = busy.finishAndVerify();
 
-            Timeline timeline = busy.timeline();
-            assertThat(timeline.outages(BusyCluster.OUTAGE))
-                    .as("outages with seed %d", seed)
-                    .isEmpty();
+            busy.verifyNoOutage();
             assertThat(audit.periods(Edit.FEE))
                     .as("whether the fee applied")
                     .isEqualTo(plan.edit() == Edit.FEE ? List.of(false, true) : List.of(false));
-            Availability availability = timeline.availability();
+            Availability availability = busy.timeline().availability();
             assertThat(availability.excused().values().stream().reduce(Duration.ZERO, Duration::plus))
                     .as("the time in which the cluster did not have to serve")
-                    .isLessThan(
-                            Duration.ofNanos(availability.to - availability.from).dividedBy(2));
+                    .isLessThan(Duration.ofNanos(availability.to - availability.from)
+                            .dividedBy(2));
         });
     }
 }

@@ -19,7 +19,8 @@ record Round(Edit visible, Set<Edit> edits, Edit third, Twist twist, boolean inR
     static final List<Edit> VISIBLE =
             List.of(Edit.LIMIT, Edit.FEE, Edit.RESULT, Edit.SILENT_HEAP, Edit.SILENT_STORED, Edit.SETTING);
 
-    private static final List<Edit> DEPLOYED = List.copyOf(EnumSet.complementOf(EnumSet.of(Edit.COSTLY, Edit.REFACTORING)));
+    private static final List<Edit> DEPLOYED =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Edit.COSTLY, Edit.REFACTORING)));
 
     /** The position of the member that keeps the previous build longest. */
     static final int LAST = 2;

@@ -34,7 +34,10 @@ record Timeline(Availability availability, List<Call> calls, List<Event> events)
                     ended.size() - succeeded,
                     String.join(" ", availability.runningAt(time)),
                     String.join(" ", availability.currentAt(time)),
-                    availability.excuseAt(time).map(excuse -> "(" + excuse + ") ").orElse("")
+                    availability
+                                    .excuseAt(time)
+                                    .map(excuse -> "(" + excuse + ") ")
+                                    .orElse("")
                             + happened.getOrDefault(second, "")));
         }
         return text.toString();
