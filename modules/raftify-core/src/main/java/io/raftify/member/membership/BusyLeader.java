@@ -5,12 +5,16 @@ import io.raftify.member.peers.Lag;
 import io.raftify.member.progress.FurthestVoter;
 import io.raftify.node.Role;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes the leadership on if this member has won an election although every command would have to wait for it. It cannot avoid winning if
  * it has the longest log. There are two such cases: it is in a long query, or it is seconds behind another voter in applying the log.
  */
 public final class BusyLeader {
+
+    private static final Logger log = LoggerFactory.getLogger(BusyLeader.class);
 
     /**
      * What holds up this member's apply thread.
@@ -31,6 +35,7 @@ public final class BusyLeader {
     /** The last term whose first entry this member has applied as the leader. */
     private long begunTerm;
 
+    private long announcedTerm;
     private boolean behind;
 
     BusyLeader(Consensus consensus, LeadershipTransfer transfer, Queries queries) {
@@ -78,6 +83,14 @@ public final class BusyLeader {
                 && successor != null
                 && others.appliedIndex() > delivered
                 && !queries.inLongQuery().getAsBoolean()) {
+            if (announcedTerm != term) {
+                announcedTerm = term;
+                log.info(
+                        "This leader has applied the log up to entry {}, so it hands over to {}, which has reached entry {}",
+                        delivered,
+                        successor,
+                        others.appliedIndex());
+            }
             transfer.leadNoMore(successor, "behind in applying the log");
         }
     }
