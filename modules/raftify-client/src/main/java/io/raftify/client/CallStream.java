@@ -43,14 +43,6 @@ final class CallStream extends ClientCall.Listener<Answers> {
     /** Larger calls are sent alone, so that a member's message limit fails no other call. */
     private static final int FRAME_BYTES = 64 << 10;
 
-    /**
-     * A member stops reading a stream at 1,024 open calls or 8 MiB. Queries would then wait behind commands, and a command that has waited
-     * in gRPC's buffers would seem to have its whole timeout left.
-     */
-    private static final int MAX_OPEN_COMMANDS = 896;
-
-    private static final long MAX_OPEN_COMMAND_BYTES = 7 << 20;
-
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -145,7 +137,7 @@ final class CallStream extends ClientCall.Listener<Answers> {
     }
 
     private boolean hasRoom() {
-        return openCommands < MAX_OPEN_COMMANDS && openCommandBytes < MAX_OPEN_COMMAND_BYTES;
+        return openCommands < Protocol.MAX_OPEN_COMMANDS && openCommandBytes < Protocol.MAX_OPEN_COMMAND_BYTES;
     }
 
     private void enqueue(Long id, Waiting waiting) {

@@ -181,7 +181,7 @@ public final class ClusterConnection implements AutoCloseable {
     private static Answer answer(Failover.Failed failed) {
         Status status = Status.fromThrowable(failed.cause());
         Code code = status.getCode();
-        boolean rejected = Failover.NOT_APPLIED.contains(code);
+        boolean rejected = FateRecord.NOT_APPLIED.contains(code);
         String type = failed.type();
         if (failed.fate() == Fate.NOT_DONE && !rejected) {
             code = Code.ABORTED;

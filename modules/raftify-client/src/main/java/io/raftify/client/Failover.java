@@ -7,8 +7,6 @@ import io.raftify.client.overload.LateCalls;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,25 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The attempts of one request. The next address is tried when an attempt fails, or when its member stops reporting that it works on it.
- * That attempt continues meanwhile, and the first result wins. Thread-safe; it neither sends nor completes while it holds its lock.
+ * That attempt continues meanwhile, and the first result wins.
+ *
+ * <p>{@link FateRecord} knows whether the request may have been applied, and {@link RetryRule} decides on retries. This class gives them a
+ * clock, a lock and connections. Thread-safe; it neither sends nor completes while it holds its lock.
  */
 final class Failover<T> {
 
-    static final Set<Code> NOT_APPLIED = EnumSet.of(
-            Code.ABORTED, Code.INVALID_ARGUMENT, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED, Code.UNIMPLEMENTED);
-
-    private static final Set<Code> RETRYABLE = EnumSet.of(
-            Code.ABORTED, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.INTERNAL, Code.UNKNOWN);
-
     /** The failures that another member would answer too. */
     private static final Set<String> ANY_MEMBER =
-            Set.of(Protocol.OVERLOADED, Protocol.EXPIRED, Protocol.KEY_REQUIRED, "DiskFullException");
+            Set.of(Protocol.OVERLOADED, Protocol.EXPIRED, Protocol.KEY_REQUIRED, Protocol.DISK_FULL);
 
     private static final Status WAITED_TOO_LONG = Status.ABORTED.withDescription(
             "The cluster is overloaded, and the call has waited too long behind this client's other commands."
                     + " Retry later, or reduce the load");
-
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Bounds the attempts on replaced connections that a request still waits for. */
     private static final int MAX_EXTRA_ATTEMPTS = 3;
@@ -80,7 +73,7 @@ final class Failover<T> {
     private final Executor sender;
     private final Function<Failed, T> onFailure;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final List<Attempt> inFlight = new ArrayList<>(2);
+
     /** How long to wait for a member of a release that sends no reports. */
     private final long share;
 
@@ -89,26 +82,13 @@ final class Failover<T> {
 
     private final long timeoutNanos;
     private final long end;
-    private long nextStart = System.nanoTime();
+
+    // Guarded by this.
+    private final FateRecord<Attempt> attempts;
+    private final RetryRule<Failed> rule;
     private long bytes;
-    private int attempts;
-    private int overloads;
     private Connection last;
-    private boolean answered;
-    private boolean maybeApplied;
-    private boolean ended;
-
-    /** Whether the latest attempt was refused because the whole cluster is overloaded. */
-    private boolean clusterOverloaded;
-
-    /** How many of the refusals for overload have concerned only one member. */
-    private int overloadsOfMembers;
-
-    private @Nullable Failed rejection;
     private @Nullable Future<?> timer;
-
-    /** The last answer of a member, if it was that the call must wait for a deployment. */
-    private @Nullable Failed unsupported;
 
     /**
      * Creates a request that is not yet sent.
@@ -126,9 +106,11 @@ final class Failover<T> {
                 + NANOS_PER_BYTE * request.call().getSerializedSize();
         this.last = members.first(request.call().getQuery());
         CallIdentity identity = request.identity();
-        this.maybeApplied = identity != null && identity.beginRequest();
+        this.attempts = new FateRecord<>(identity != null && identity.beginRequest());
         this.timeoutNanos = timeout.toNanos();
-        this.end = nextStart + timeout.toNanos();
+        long now = System.nanoTime();
+        this.end = now + timeoutNanos;
+        this.rule = new RetryRule<>(attempts, timeoutNanos, share, now);
     }
 
     /** Cancelling it stops further attempts. */
@@ -174,11 +156,11 @@ final class Failover<T> {
         List<Attempt> running;
         boolean late;
         synchronized (this) {
-            if (ended) {
+            if (attempts.hasEnded()) {
                 return;
             }
-            running = List.copyOf(inFlight);
-            late = now - end >= 0 && attempts > 0;
+            running = List.copyOf(attempts.open());
+            late = rule.hasTimedOut(now);
         }
         if (late) {
             timedOut();
@@ -190,24 +172,21 @@ final class Failover<T> {
         Attempt next;
         Runnable cancel = () -> {};
         synchronized (this) {
-            if (ended) {
+            if (attempts.hasEnded()) {
                 return;
             }
-            boolean mayStart = !hasLiveAttempt(now) && !isTooLateAfterOverload(now);
-            if (mayStart
-                    && now - nextStart >= 0
-                    && needsBudget()
-                    && !members.retryBudget().take(now)) {
-                nextStart = now + pauseForBudget();
+            boolean mayStart = !hasLiveAttempt(now) && !rule.isTooLateAfterOverload(now);
+            if (mayStart && now - rule.nextStart() >= 0 && !hasBudget(now)) {
+                rule.pauseForBudget(ThreadLocalRandom.current()::nextLong, now);
             }
-            boolean paused = now - nextStart < 0;
+            boolean paused = now - rule.nextStart() < 0;
             next = mayStart && !paused ? nextAttempt(now) : null;
-            if (inFlight.size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
-                Attempt oldest = inFlight.remove(0);
-                maybeApplied |= oldest.sent;
+            if (attempts.open().size() > members.listed().size() + MAX_EXTRA_ATTEMPTS) {
+                Attempt oldest = attempts.open().get(0);
+                attempts.abandon(oldest);
                 cancel = oldest.cancel;
             }
-            wakeAt(paused ? nextStart : now + Math.min(share, patience) / 3, now);
+            wakeAt(paused ? rule.nextStart() : now + Math.min(share, patience) / 3, now);
         }
         cancel.run();
         if (next != null) {
@@ -216,29 +195,13 @@ final class Failover<T> {
         }
     }
 
-    /**
-     * Whether the next attempt would add to an overload. The first retry after a single member's refusal is free, because that member may
-     * be stopping. So are those of an urgent call, and those that can settle an unknown outcome.
-     */
-    private boolean needsBudget() {
-        boolean refusedAgain =
-                rejection != null && rejection.type().equals(Protocol.OVERLOADED) && overloadsOfMembers > 1;
-        return (clusterOverloaded || refusedAgain) && inFlight.isEmpty() && bytes > 0 && !maybeApplied;
-    }
-
-    /** It is random, so that the calls that were refused together use the budget one after another. */
-    private long pauseForBudget() {
-        long longest = Math.min(timeoutNanos / 5, MAX_PATIENCE_NANOS);
-        return PAUSE_NANOS + ThreadLocalRandom.current().nextLong(longest + 1);
-    }
-
-    /** An attempt in the last tenth of the timeout could turn a refusal into an unknown outcome. */
-    private boolean isTooLateAfterOverload(long start) {
-        return overloads > 0 && end - start < timeoutNanos / 10;
+    /** Pays for the next attempt if the rule asks for that. An urgent call has the size 0, and retries for free. */
+    private boolean hasBudget(long now) {
+        return bytes == 0 || !rule.needsBudget() || members.retryBudget().take(now);
     }
 
     private boolean hasLiveAttempt(long now) {
-        for (Attempt attempt : inFlight) {
+        for (Attempt attempt : attempts.open()) {
             if (!attempt.isStalled(now)) {
                 return true;
             }
@@ -252,25 +215,22 @@ final class Failover<T> {
         if (member == null) {
             return null;
         }
-        clusterOverloaded = false;
+        rule.attemptBegins();
         members.preferInstead(last, member);
         last = member;
-        attempts++;
         Attempt attempt = new Attempt(member, now);
-        inFlight.add(attempt);
+        attempts.begin(attempt);
         return attempt;
     }
 
     private @Nullable Connection nextMember() {
-        if (attempts == 0) {
-            return last;
-        }
-        if (clusterOverloaded && inFlight.isEmpty()) {
-            // Through another member, the retry would reach the same leader, and would overtake the commands that wait
-            // for room.
-            return members.first(isQuery());
-        }
-        return members.after(last, each -> inFlight.stream().noneMatch(attempt -> attempt.link.equals(each.link())));
+        return switch (rule.target()) {
+            case SAME_MEMBER -> last;
+            case PREFERRED_MEMBER -> members.first(isQuery());
+            case NEXT_MEMBER ->
+                members.after(
+                        last, each -> attempts.open().stream().noneMatch(attempt -> attempt.link.equals(each.link())));
+        };
     }
 
     private void wakeAt(long time, long now) {
@@ -285,9 +245,10 @@ final class Failover<T> {
         if (!end()) {
             return;
         }
+        Failed rejection = rule.rejection();
         if (rejection != null && fate() == Fate.NOT_DONE) {
             report(rejection);
-        } else if (fate() == Fate.NOT_DONE && inFlight.stream().anyMatch(attempt -> attempt.waitsForRoom)) {
+        } else if (fate() == Fate.NOT_DONE && attempts.open().stream().anyMatch(attempt -> attempt.waitsForRoom)) {
             Throwable cause = WAITED_TOO_LONG.asRuntimeException();
             report(new Failed(Fate.NOT_DONE, String.valueOf(cause.getMessage()), cause, Protocol.OVERLOADED));
         } else {
@@ -302,10 +263,9 @@ final class Failover<T> {
     /** Returns true once. No attempt is written afterwards, so the fate is final. */
     private boolean end() {
         synchronized (this) {
-            if (ended) {
+            if (!attempts.end()) {
                 return false;
             }
-            ended = true;
         }
         if (timer != null) {
             timer.cancel(false);
@@ -313,9 +273,9 @@ final class Failover<T> {
         members.release(this, bytes);
         CallIdentity identity = request.identity();
         if (identity != null) {
-            identity.ended(!result.isCancelled() && (answered || fate() == Fate.NOT_DONE));
+            identity.ended(!result.isCancelled() && attempts.isOutcomeKnown());
         }
-        for (Attempt attempt : inFlight) {
+        for (Attempt attempt : attempts.open()) {
             attempt.cancel.run();
             long now = System.nanoTime();
             if (now - attempt.begun >= share || now - end >= 0) {
@@ -326,12 +286,7 @@ final class Failover<T> {
     }
 
     private synchronized Fate fate() {
-        for (Attempt attempt : inFlight) {
-            if (attempt.sent) {
-                return Fate.UNKNOWN;
-            }
-        }
-        return maybeApplied ? Fate.UNKNOWN : Fate.NOT_DONE;
+        return attempts.fate();
     }
 
     private void report(Failed failed) {
@@ -343,7 +298,7 @@ final class Failover<T> {
     }
 
     /** The request to one member. */
-    final class Attempt {
+    final class Attempt extends FateRecord.Attempt {
 
         private final Connection member;
         private final Pulse link;
@@ -352,7 +307,6 @@ final class Failover<T> {
         /** That of the attempt's stream, or else of its connection. */
         private volatile Pulse pulse;
 
-        private volatile boolean sent;
         private volatile long sentAt;
         private volatile boolean alone;
         private volatile boolean waitsForRoom;
@@ -385,11 +339,11 @@ final class Failover<T> {
         private boolean isStalled(long now) {
             return expectsReports()
                     ? silence(now) >= patience
-                    : now - begun >= (sent ? share : Math.min(share, (end - begun) / 3));
+                    : now - begun >= (isSent() ? share : Math.min(share, (end - begun) / 3));
         }
 
         private void check(long now) {
-            if (sent && !expectsReports()) {
+            if (isSent() && !expectsReports()) {
                 return;
             }
             if (isStalled(now)) {
@@ -442,7 +396,7 @@ final class Failover<T> {
         /** Ends the request, unless another attempt can still answer it. A retry would have even less time. */
         void waitedTooLong() {
             synchronized (Failover.this) {
-                if (ended || !inFlight.remove(this) || !inFlight.isEmpty()) {
+                if (!attempts.abandon(this) || !attempts.open().isEmpty()) {
                     return;
                 }
             }
@@ -458,25 +412,28 @@ final class Failover<T> {
         /** Call this before writing the request. Returns what a command must carry, or null if the request must not be written. */
         @Nullable Retry markSent() {
             synchronized (Failover.this) {
-                if (ended || !inFlight.contains(this)) {
+                Retry retry = attempts.awaits(this) && !isOvertaken() ? stamp() : null;
+                if (retry == null || !attempts.send(this)) {
+                    attempts.abandon(this);
                     return null;
                 }
-                CallIdentity identity = request.identity();
-                Retry retry = null;
-                // Another attempt may have overtaken this one while it waited for its connection.
-                if (inFlight.size() == 1
-                        || inFlight.stream().noneMatch(other -> other.sent && !other.isStalled(System.nanoTime()))) {
-                    retry = identity == null
-                            ? Retry.getDefaultInstance()
-                            : identity.stamp(pulse, !pulse.equals(link), fate() == Fate.UNKNOWN);
-                }
-                sent = retry != null;
                 sentAt = System.nanoTime();
-                if (!sent) {
-                    inFlight.remove(this);
-                }
                 return retry;
             }
+        }
+
+        /** Another attempt may have overtaken this one while it waited for its connection. */
+        private boolean isOvertaken() {
+            List<Attempt> open = attempts.open();
+            return open.size() > 1
+                    && open.stream().anyMatch(other -> other.isSent() && !other.isStalled(System.nanoTime()));
+        }
+
+        private @Nullable Retry stamp() {
+            CallIdentity identity = request.identity();
+            return identity == null
+                    ? Retry.getDefaultInstance()
+                    : identity.stamp(pulse, !pulse.equals(link), fate() == Fate.UNKNOWN);
         }
 
         private void send() {
@@ -490,7 +447,7 @@ final class Failover<T> {
                 return;
             }
             synchronized (Failover.this) {
-                if (!ended) {
+                if (!attempts.hasEnded()) {
                     cancel = wasAlone == alone ? cancelling : cancel;
                     return;
                 }
@@ -501,11 +458,9 @@ final class Failover<T> {
         /** Sends the request to the same member again, outside the shared stream. */
         void sendAlone(boolean surelyNotApplied) {
             synchronized (Failover.this) {
-                if (ended) {
+                if (!attempts.takeBack(this, surelyNotApplied)) {
                     return;
                 }
-                maybeApplied |= sent && !surelyNotApplied;
-                sent = false;
                 alone = true;
                 pulse = link;
             }
@@ -520,9 +475,7 @@ final class Failover<T> {
         /** The member has ended the stream before it read the request. */
         void unread() {
             synchronized (Failover.this) {
-                if (!ended) {
-                    sent = false;
-                }
+                attempts.takeBack(this, true);
             }
             failed(
                     Status.UNAVAILABLE
@@ -533,12 +486,10 @@ final class Failover<T> {
 
         void succeeded(T value) {
             synchronized (Failover.this) {
-                if (ended || !inFlight.remove(this)) {
+                if (!attempts.succeeded(this)) {
                     return;
                 }
-                maybeApplied = true;
-                answered = true;
-                if (attempts > 1 && !request.call().getQuery()) {
+                if (rule.hasChangedMember() && !request.call().getQuery()) {
                     members.prefer(member);
                 }
             }
@@ -553,7 +504,7 @@ final class Failover<T> {
         /** Ends the request with this answer, unless another attempt may have been applied. */
         void rejectedByAdvice(T answer) {
             synchronized (Failover.this) {
-                if (ended || !inFlight.remove(this)) {
+                if (!attempts.rejected(this)) {
                     return;
                 }
             }
@@ -577,61 +528,39 @@ final class Failover<T> {
         /** @param overloadOfCluster whether every member would have refused the command for overload */
         void failed(Throwable cause, String type, boolean overloadOfCluster) {
             Status status = Status.fromThrowable(cause);
-            String message = member().answered(cause);
-            Failed reason = new Failed(Fate.NOT_DONE, message, cause, type);
-            boolean retry;
+            Failed reason = new Failed(Fate.NOT_DONE, member().answered(cause), cause, type);
+            RetryRule.Decision<Failed> next;
             synchronized (Failover.this) {
-                if (ended || !inFlight.remove(this)) {
+                if (!attempts.failed(this, status.getCode())) {
                     return;
                 }
-                maybeApplied |= sent && !NOT_APPLIED.contains(status.getCode());
                 CallIdentity identity = request.identity();
                 if (identity != null) {
                     identity.rejected(type);
                 }
+                // A member that is cut off from the others cannot speak for them.
+                boolean ofCluster = overloadOfCluster && member.isHealthy();
                 long now = System.nanoTime();
-                if (sent || !RETRYABLE.contains(status.getCode())) {
-                    unsupported = type.equals("UnsupportedCommandException") ? reason : null;
-                } else if (unsupported != null) {
-                    // A member that is down, as in every deployment, is not why the call fails.
-                    reason = unsupported;
-                }
-                // A rejection says more than another attempt that the deadline cuts short.
-                long needed = Math.max(now - begun, unsupported == null ? 0 : share / 2);
-                long pause = type.equals(Protocol.OVERLOADED) ? PAUSE_NANOS << Math.min(overloads++, 2) : PAUSE_NANOS;
-                // A member that has waited until the deadline had the command in its log, where a retry would only add
-                // to the backlog.
-                long useful = type.equals("OutcomeUnknownException") ? needed / 8 : 0;
-                boolean tooLate =
-                        end - now - pause <= (maybeApplied ? useful : needed) || isTooLateAfterOverload(now + pause);
-                boolean hopeless = maybeApplied && type.equals(Protocol.EXPIRED);
-                retry = RETRYABLE.contains(status.getCode()) && !((tooLate || hopeless) && inFlight.isEmpty());
-                if (type.equals(Protocol.KEY_REQUIRED) && fate() == Fate.NOT_DONE) {
-                    retry = true;
-                    attempts = 0;
-                    wakeAt(now, now);
-                } else if (retry) {
-                    rejection = reason;
-                    // A member that is cut off from the others cannot speak for them.
-                    clusterOverloaded = overloadOfCluster && member.isHealthy();
-                    if (type.equals(Protocol.OVERLOADED) && !clusterOverloaded) {
-                        overloadsOfMembers++;
-                    }
-                    nextStart = tooLate ? end : now + pause;
-                    wakeAt(nextStart, now);
+                next = rule.failed(
+                        new RetryRule.Failure<>(reason, status.getCode(), type, ofCluster, isSent(), begun), now);
+                if (next.retry()) {
+                    wakeAt(next.wakeAt(), now);
                 }
             }
             if (status.getCode() == Code.DEADLINE_EXCEEDED) {
                 member.replaceIfSilent(link, begun);
-            } else if (retry && expectsReports() && !ANY_MEMBER.contains(type)) {
+            } else if (next.retry() && expectsReports() && !ANY_MEMBER.contains(type)) {
                 leave();
             }
             if (status.getCode() == Code.FAILED_PRECONDITION) {
                 if (end()) {
                     report(new Failed(Fate.THROWN, String.valueOf(status.getDescription()), cause, type));
                 }
-            } else if (!retry) {
-                fail(reason.message(), reason.cause(), reason.type());
+            } else if (!next.retry()) {
+                fail(
+                        next.reason().message(),
+                        next.reason().cause(),
+                        next.reason().type());
             }
         }
     }

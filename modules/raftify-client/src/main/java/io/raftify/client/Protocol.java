@@ -6,7 +6,7 @@ import io.raftify.client.wire.ClientInfo;
 import io.raftify.client.wire.MemberInfo;
 
 /**
- * The names in {@code raft_service.proto} that are not generated. Internal to raftify.
+ * The names and limits of {@code raft_service.proto} that are not generated. Internal to raftify.
  *
  * @since 0.1.0
  */
@@ -25,9 +25,26 @@ public final class Protocol {
     /** The type of the failure of a command that cannot use a session. */
     public static final String KEY_REQUIRED = "KeyRequired";
 
-    static final String EXPIRED = "ExpiredCallException";
-    static final String TOO_LARGE = "ProposalTooLargeException";
-    static final String OVERLOADED = "OverloadedException";
+    // The other types of a failure are the simple names of the exceptions that a caller gets on a member.
+    public static final String DISK_FULL = "DiskFullException";
+    public static final String EXPIRED = "ExpiredCallException";
+    public static final String KEY_REUSED = "IdempotencyKeyReusedException";
+    public static final String NO_LEADER = "NoLeaderException";
+    public static final String NODE_STOPPED = "NodeStoppedException";
+    public static final String OUTCOME_UNKNOWN = "OutcomeUnknownException";
+    public static final String OVERLOADED = "OverloadedException";
+    public static final String TOO_LARGE = "ProposalTooLargeException";
+    public static final String UNSUPPORTED_ARGUMENT = "UnsupportedArgumentException";
+    public static final String UNSUPPORTED_COMMAND = "UnsupportedCommandException";
+
+    /**
+     * The commands that a client keeps open on one stream. A member stops reading a stream at a higher limit. Queries would then wait behind
+     * commands, and a command that has waited in gRPC's buffers would seem to have its whole timeout left.
+     */
+    public static final int MAX_OPEN_COMMANDS = 896;
+
+    /** A client opens no further command on a stream whose open commands have this many bytes. */
+    public static final long MAX_OPEN_COMMAND_BYTES = 7 << 20;
 
     private Protocol() {}
 }

@@ -1,6 +1,7 @@
 package io.raftify.replication.client;
 
 import io.grpc.Status;
+import io.raftify.client.Protocol;
 import io.raftify.client.wire.Failure;
 import io.raftify.node.DiskFullException;
 import io.raftify.node.NoLeaderException;
@@ -32,7 +33,7 @@ final class Failures {
         return switch (Status.fromCodeValue(failure.getCode()).getCode()) {
             // Without a type, no member could be reached.
             case ABORTED ->
-                rejection(method, failure.getType().isEmpty() ? "NoLeaderException" : failure.getType(), message);
+                rejection(method, failure.getType().isEmpty() ? Protocol.NO_LEADER : failure.getType(), message);
             case INVALID_ARGUMENT -> rejection(method, failure.getType(), message);
             case PERMISSION_DENIED -> denial(method, DENIED, "The member denied the " + method + ": " + message);
             case UNAUTHENTICATED ->
@@ -52,25 +53,25 @@ final class Failures {
     @SuppressWarnings(
             "deprecation") // Members throw the deprecated subclass too, so that handlers of either type catch it.
     private static RuntimeException rejection(RemoteMethod method, String type, String message) {
-        if (type.equals("UnsupportedArgumentException")) {
+        if (type.equals(Protocol.UNSUPPORTED_ARGUMENT)) {
             return new UnsupportedArgumentException(new IllegalArgumentException(message));
         }
-        if (type.equals("UnsupportedCommandException")) {
+        if (type.equals(Protocol.UNSUPPORTED_COMMAND)) {
             return new UnsupportedCommandException(
                     method.signature().command(), method.signature().version(), message, List.of(), List.of());
         }
-        if (type.equals("ProposalTooLargeException")) {
+        if (type.equals(Protocol.TOO_LARGE)) {
             return new ProposalTooLargeException(message);
         }
         if (!method.isCommand()) {
             return new ReadUnavailableException(message);
         }
         return switch (type) {
-            case "NoLeaderException" -> new NoLeaderException(message);
-            case "NodeStoppedException" -> new NodeStoppedException(message);
-            case "OverloadedException" -> new OverloadedException(message);
-            case "DiskFullException" -> new DiskFullException(message);
-            case "IdempotencyKeyReusedException" -> new IdempotencyKeyReusedException(message);
+            case Protocol.NO_LEADER -> new NoLeaderException(message);
+            case Protocol.NODE_STOPPED -> new NodeStoppedException(message);
+            case Protocol.OVERLOADED -> new OverloadedException(message);
+            case Protocol.DISK_FULL -> new DiskFullException(message);
+            case Protocol.KEY_REUSED -> new IdempotencyKeyReusedException(message);
             default -> new ProposalRejectedException(message);
         };
     }
