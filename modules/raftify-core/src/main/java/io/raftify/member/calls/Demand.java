@@ -12,14 +12,14 @@ public final class Demand {
      * What has happened so far.
      *
      * @param served how many calls have had their result
-     * @param waiting whether a call is open, or was refused since the last count and will come again
+     * @param waiting whether a call is open, or was deferred since the last count and will come again
      */
     public record Count(long served, boolean waiting) {}
 
     private final LongAdder begun = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final LongAdder served = new LongAdder();
-    private final AtomicBoolean refused = new AtomicBoolean();
+    private final AtomicBoolean deferred = new AtomicBoolean();
 
     void begin() {
         begun.increment();
@@ -31,18 +31,18 @@ public final class Demand {
     }
 
     /** The caller will try again. */
-    void refused() {
+    void deferred() {
         willComeAgain();
         ended.increment();
     }
 
-    /** A call was refused, whether or not it was counted. */
+    /** A call was deferred, whether or not it was counted. */
     void willComeAgain() {
-        refused.set(true);
+        deferred.set(true);
     }
 
     /** The call has failed for good, which shows neither progress nor a stall. */
-    void rejected() {
+    void refused() {
         ended.increment();
     }
 
@@ -58,7 +58,7 @@ public final class Demand {
 
             @Override
             public void refuse(String reason) {
-                refused();
+                deferred();
                 responder.refuse(reason);
             }
         };
@@ -67,6 +67,6 @@ public final class Demand {
     /** To be called by one thread. */
     public Count count() {
         boolean open = ended.sum() < begun.sum();
-        return new Count(served.sum(), refused.getAndSet(false) || open);
+        return new Count(served.sum(), deferred.getAndSet(false) || open);
     }
 }

@@ -63,8 +63,8 @@ public final class Intake implements Calls.Leader {
 
     private void count(Outcome outcome) {
         switch (outcome.kind()) {
-            case UNKNOWN, NOT_TAKEN -> demand.refused();
-            case OVERLOADED, DISK_FULL, TOO_LARGE, UNSUPPORTED, UNSUPPORTED_FOR_NOW, KEY_EXPIRED -> demand.rejected();
+            case UNKNOWN, NOT_TAKEN -> demand.deferred();
+            case OVERLOADED, DISK_FULL, TOO_LARGE, UNSUPPORTED, UNSUPPORTED_FOR_NOW, KEY_EXPIRED -> demand.refused();
             case RESULT, NOT_KEPT, FORGOTTEN, RESOLVED, KEY_REUSED, KEYS_FULL, SESSION_EXPIRED -> demand.served();
         }
     }
