@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.wire.ClientStamp;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.WorkReferee;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -27,17 +29,30 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
 
-    /** The name of a command that must not be refused. */
+    // The names of commands that must not be refused.
     static final String TIMER = "timer";
+    static final String LOCK = "lock";
+    static final String COMPLETION = "completion";
+    private static final Set<String> EXEMPT = Set.of(TIMER, LOCK, COMPLETION);
+
+    // Senders. Any other name is that of a member too.
+    static final String LEADER = "leader";
+    static final String CLIENT = "client";
+    static final String EFFECT = "effect";
 
     static final class Call {
         final long work;
         final long deadline;
+        final long begunAt;
         long endedAt;
         boolean applied;
         Outcome.@Nullable Kind outcome;
 
-        Call(long work, long deadline) {
+        /** Runs when the call has its outcome. */
+        Runnable then = () -> {};
+
+        Call(long work, long begunAt, long deadline) {
+            this.begunAt = begunAt;
             this.work = work;
             this.deadline = deadline;
         }
@@ -60,7 +75,7 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     private record Logged(Entry entry, Consumer<Outcome> ended) {}
 
     final List<Call> calls = new ArrayList<>();
-    final PendingGate gate = new PendingGate(Integer.MAX_VALUE, Long.MAX_VALUE);
+    final PendingGate gate;
     final Refusals refusals = new Refusals();
     final ProposalQueue queue;
 
@@ -70,6 +85,9 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
 
     /** How long the next command waits for queries. */
     LongSupplier queryWait = () -> 0;
+
+    /** The size of the next entries, as {@code max-pending-bytes} counts it. */
+    int entrySize;
 
     /** The log turns down this many of the next entries. */
     int entriesToTurnDown;
@@ -84,6 +102,11 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     private boolean applying;
 
     SimulatedLeader() {
+        this(Integer.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    SimulatedLeader(int maxPending, long maxPendingBytes) {
+        gate = new PendingGate(maxPending, maxPendingBytes);
         // The simulation takes the place of the timer.
         ScheduledExecutorService stopped = Executors.newSingleThreadScheduledExecutor();
         stopped.shutdown();
@@ -100,7 +123,7 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
         after(10 * MILLI, this::look);
     }
 
-    private void after(long delay, Runnable action) {
+    void after(long delay, Runnable action) {
         events.add(new Event(now + delay, eventCount++, action));
     }
 
@@ -120,20 +143,44 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
         }
     }
 
-    /** An empty name gives an entry without a command. */
     Call call(String name, long work, long timeout) {
-        Entry.Builder entry = Entry.newBuilder().setSequence(calls.size());
+        return call(LEADER, name, work, timeout);
+    }
+
+    /** An empty name gives an entry without a command. */
+    Call call(String sender, String name, long work, long timeout) {
+        boolean member = !sender.equals(CLIENT) && !sender.equals(EFFECT);
+        Entry.Builder entry = Entry.newBuilder().setSequence(calls.size()).setProposer(member ? sender : LEADER);
         if (!name.isEmpty()) {
             entry.setCommand(ByteString.copyFromUtf8(name));
         }
-        Call call = new Call(work, now + timeout);
+        if (sender.equals(CLIENT)) {
+            entry.setClient(ClientStamp.getDefaultInstance());
+        }
+        Call call = new Call(work, now, now + timeout);
         calls.add(call);
-        ProposedEntry proposed = ProposedEntry.parse(entry.build().toByteArray());
-        queue.take(new Attempt(proposed, call.deadline, new Place(gate, 0)), outcome -> {
-            call.outcome = outcome.kind();
-            call.endedAt = now;
-        });
+        Place place = new Place(gate, entrySize);
+        if (place.take()) {
+            ProposedEntry proposed = ProposedEntry.parse(entry.build().toByteArray());
+            queue.take(new Attempt(proposed, call.deadline, place), outcome -> end(call, outcome.kind()));
+            place.release();
+        } else {
+            end(call, Outcome.Kind.OVERLOADED);
+        }
         return call;
+    }
+
+    private void end(Call call, Outcome.Kind outcome) {
+        call.outcome = outcome;
+        call.endedAt = now;
+        after(0, () -> call.then.run());
+    }
+
+    /** The calls whose entries are in the log, in its order. */
+    List<Call> logged() {
+        return log.stream()
+                .map(logged -> calls.get((int) logged.entry().getSequence()))
+                .toList();
     }
 
     int unapplied() {
@@ -187,7 +234,7 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     @Override
     public Kind kindOf(ByteBuffer command) {
         String name = UTF_8.decode(command).toString();
-        return new Kind(name, !name.equals(TIMER));
+        return new Kind(name, !EXEMPT.contains(name));
     }
 
     @Override
