@@ -1,11 +1,8 @@
 package io.raftify.member.calls;
 
 import io.raftify.node.WorkReferee.Kind;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +37,6 @@ final class OverloadRule {
     /** What exceeds this in one wait for a query is a stall, which says nothing about later commands. */
     private static final long LONGEST_USUAL_WAIT = SECOND / 4;
 
-    private static final int RECENT_RUNS = 8;
-
     /** What happens to the first waiting entry. */
     enum Turn {
         PASS,
@@ -49,9 +44,10 @@ final class OverloadRule {
         REFUSE
     }
 
-    /** Which entries count as work. */
-    private enum Tickets {
-        ADMITTED,
+    /** Which entries count as the work ahead of a command. */
+    private enum Ahead {
+        /** Those in the log, and the waiting ones that will probably get there. */
+        EXPECTED,
         IN_LOG
     }
 
@@ -64,66 +60,20 @@ final class OverloadRule {
         REFUSING
     }
 
-    /** An admitted entry, until {@link #remove}. */
-    static final class Ticket {
-
-        private final Estimate estimate;
-        private final boolean refusable;
-        private final long arrivedAt;
-        private final long deadline;
-        private long margin;
-        private long passedAt;
-
-        private Ticket(Estimate estimate, boolean refusable, long arrivedAt, long deadline) {
-            this.estimate = estimate;
-            this.refusable = refusable;
-            this.arrivedAt = arrivedAt;
-            this.deadline = deadline;
-        }
-    }
-
-    /** The work of one kind of command, and the number of its tickets. */
-    private static final class Estimate {
-
-        private final RecentMean runs;
-        private final long[] recentRuns = new long[RECENT_RUNS];
-        private int nextRun;
-        private int admitted;
-        private int inLog;
-
-        Estimate(long initial) {
-            runs = new RecentMean((double) initial);
-            Arrays.fill(recentRuns, initial);
-        }
-
-        void add(long period, long work) {
-            runs.add(period, (double) work, 1);
-            recentRuns[nextRun] = work;
-            nextRun = (nextRun + 1) % RECENT_RUNS;
-        }
-
-        double mean() {
-            return runs.get();
-        }
-
-        /** A few slow runs can multiply the mean, but they leave this unchanged. */
-        double fastest() {
-            double fastest = mean();
-            for (long run : recentRuns) {
-                fastest = Math.min(fastest, (double) run);
-            }
-            return fastest;
-        }
-    }
-
     private final CommitTime commits;
-    private final Map<String, Estimate> estimates = new HashMap<>();
-    private final Estimate withoutCommand = new Estimate(0);
+    private final Map<String, WorkEstimate> estimates = new HashMap<>();
+    private final WorkEstimate withoutCommand = new WorkEstimate(0);
 
-    /** The estimates that have tickets. */
-    private final List<Estimate> inUse = new ArrayList<>();
-
+    private final Set<Ticket> waiting = new LinkedHashSet<>();
     private final Set<Ticket> inLog = new LinkedHashSet<>();
+
+    /** Of the entries that wait, and of those in the log. */
+    private final WorkSum admittedWork = new WorkSum();
+
+    private final WorkSum loggedWork = new WorkSum();
+
+    /** Of the waiting entries that are not doubtful. The others would get commands refused that are in time without them. */
+    private final WorkSum expectedWork = new WorkSum();
 
     /** How long the apply thread waits for queries and captures, for each nanosecond of work. */
     private final RecentMean waitsPerWork = new RecentMean(0);
@@ -147,24 +97,33 @@ final class OverloadRule {
      */
     @Nullable Ticket admit(@Nullable Kind kind, long deadline, long now) {
         updatePhase(now);
-        Estimate estimate = kind == null ? withoutCommand : estimateOf(kind);
+        WorkEstimate estimate = kind == null ? withoutCommand : estimateOf(kind);
         Ticket ticket = new Ticket(estimate, kind != null && kind.refusable(), now, deadline);
-        if (mayRefuse(ticket) && !inUse.isEmpty()) {
-            long margin = Math.min((deadline - now) / 5, SECOND);
+        if (mayRefuse(ticket) && !admittedWork.isEmpty()) {
+            long margin = Math.min(ticket.timeout() / 5, SECOND);
             ticket.margin = phase == Phase.REFUSING ? margin : 0;
-            if (seemsLate(ticket, Tickets.ADMITTED, now)) {
-                if (isConfirmedLate(ticket, Tickets.ADMITTED, now)) {
-                    refused(now);
+            if (seemsLate(ticket, Ahead.EXPECTED, now)) {
+                ticket.doubtful = isConfirmedLate(ticket, Ahead.EXPECTED, now);
+                if (ticket.doubtful && mayRefuseOnArrival(ticket, now)) {
+                    refused(ticket, now);
                     return null;
                 }
                 // By the mean, this command arrives after the first refusal.
                 ticket.margin = margin;
             }
         }
-        if (estimate.admitted++ == 0) {
-            inUse.add(estimate);
+        waiting.add(ticket);
+        if (!ticket.doubtful) {
+            expectedWork.add(estimate);
         }
+        admittedWork.add(estimate);
         return ticket;
+    }
+
+    /** One slow run multiplies the estimate of a long queue. So a command that has time waits for its turn, unless others have really waited. */
+    private boolean mayRefuseOnArrival(Ticket ticket, long now) {
+        return ticket.timeout() < SECOND
+                || (!waiting.isEmpty() && now - waiting.iterator().next().arrivedAt >= ticket.timeout() / 2);
     }
 
     /** Whether the log has room for a group of entries that begins with this one. */
@@ -174,8 +133,7 @@ final class OverloadRule {
 
     /** Whether the waiting entries are enough work for a group, however few they are. */
     boolean hasGroupWaiting() {
-        return phase != Phase.NO_BACKLOG
-                && workOf(Tickets.ADMITTED, Estimate::mean) - workOf(Tickets.IN_LOG, Estimate::mean) >= LITTLE_WORK;
+        return phase != Phase.NO_BACKLOG && work() - loggedWork.by(WorkEstimate::mean) >= LITTLE_WORK;
     }
 
     /**
@@ -191,9 +149,9 @@ final class OverloadRule {
         if (inLog.size() >= MAX_UNAPPLIED || (full && !heldUpByQuery)) {
             return Turn.WAIT;
         }
-        if (mayRefuse(ticket) && !inLog.isEmpty() && seemsLate(ticket, Tickets.IN_LOG, now)) {
-            if (isConfirmedLate(ticket, Tickets.IN_LOG, now)) {
-                refused(now);
+        if (mayRefuse(ticket) && !inLog.isEmpty() && seemsLate(ticket, Ahead.IN_LOG, now)) {
+            if (isConfirmedLate(ticket, Ahead.IN_LOG, now)) {
+                refused(ticket, now);
                 return Turn.REFUSE;
             }
             if (!heldUpByQuery) {
@@ -202,8 +160,10 @@ final class OverloadRule {
             }
         }
         ticket.passedAt = now;
-        ticket.estimate.inLog++;
+        ticket.estimate.callPassed();
+        endWait(ticket);
         inLog.add(ticket);
+        loggedWork.add(ticket.estimate);
         return Turn.PASS;
     }
 
@@ -215,7 +175,7 @@ final class OverloadRule {
         }
         boolean expires = mayRefuse(ticket) && isAlmostOver(ticket.arrivedAt, ticket.deadline, now);
         if (expires) {
-            refused(now);
+            refused(ticket, now);
         }
         return expires;
     }
@@ -237,17 +197,30 @@ final class OverloadRule {
     /** The entry is applied or refused, or this leader no longer has it. To be called once for each ticket. */
     void remove(Ticket ticket) {
         if (inLog.remove(ticket)) {
-            ticket.estimate.inLog--;
+            loggedWork.remove(ticket.estimate);
+        } else {
+            endWait(ticket);
         }
-        if (--ticket.estimate.admitted == 0) {
-            inUse.remove(ticket.estimate);
+        admittedWork.remove(ticket.estimate);
+    }
+
+    private void endWait(Ticket ticket) {
+        waiting.remove(ticket);
+        if (!ticket.doubtful) {
+            expectedWork.remove(ticket.estimate);
         }
     }
 
-    /** A command has run on this member, whichever member has appended it. */
-    void ran(Kind kind, long work, long waited, long now) {
+    /**
+     * A command has run on this member, whichever member has appended it.
+     *
+     * @param ticket null unless this rule has passed its entry
+     */
+    void ran(Kind kind, @Nullable Ticket ticket, long work, long waited, long now) {
         totalWork += work;
-        estimateOf(kind).add(totalWork / PERIOD, work);
+        // A short run that has waited behind others says nothing about its own command.
+        boolean late = ticket != null && now - ticket.deadline > 0 && work > workOnTrial(ticket);
+        estimateOf(kind).add(totalWork / PERIOD, work, late, now);
         waitsPerWork.add(totalWork / PERIOD, (double) Math.min(waited, LONGEST_USUAL_WAIT), (double) Math.max(1, work));
         lastRunAt = now;
         if (phase == Phase.MEASURING) {
@@ -258,17 +231,17 @@ final class OverloadRule {
 
     /** The estimated work of all admitted entries. */
     long work() {
-        return workOf(Tickets.ADMITTED, Estimate::mean);
+        return admittedWork.by(WorkEstimate::mean);
     }
 
     private void updatePhase(long now) {
         // The entries of one commit are under way at any load.
-        long waiting = work() - commits.usual();
+        long excess = work() - commits.usual();
         if (phase == Phase.NO_BACKLOG) {
-            if (waiting >= SECOND) {
+            if (excess >= SECOND) {
                 beginBacklog(now);
             }
-        } else if (waiting < LITTLE_WORK && !(phase == Phase.REFUSING && now - lastRefusalAt < SECOND)) {
+        } else if (excess < LITTLE_WORK && !(phase == Phase.REFUSING && now - lastRefusalAt < SECOND)) {
             phase = Phase.NO_BACKLOG;
         } else if (phase == Phase.MEASURING && workOnBacklog >= SECOND) {
             phase = Phase.JUDGING;
@@ -280,38 +253,52 @@ final class OverloadRule {
         backlogSince = now;
         workOnBacklog = 0;
         // Otherwise an earlier slow run would keep the log almost empty for many commits.
-        inUse.forEach(estimate -> estimate.runs.discountTo((double) LITTLE_WORK));
+        admittedWork.forEachEstimate(estimate -> estimate.discountTo(LITTLE_WORK));
     }
 
     private boolean mayRefuse(Ticket ticket) {
         return ticket.refusable && isJudging();
     }
 
-    private void refused(long now) {
+    private void refused(Ticket ticket, long now) {
+        ticket.estimate.callRefused(now);
         phase = Phase.REFUSING;
         lastRefusalAt = now;
     }
 
     /** Judges by the means, including the time that queries take from the apply thread. */
-    private boolean seemsLate(Ticket ticket, Tickets ahead, long now) {
-        return isLate(ticket, workUntilAnswer(ticket, ahead, Estimate::mean, now) * (1 + waitsPerWork.get()), now);
+    private boolean seemsLate(Ticket ticket, Ahead ahead, long now) {
+        return isLate(ticket, workUntilAnswer(ticket, ahead, WorkEstimate::mean, now) * (1 + waitsPerWork.get()), now);
     }
 
     /** The first refusal of a backlog must hold even by the fastest runs, and without any queries. */
-    private boolean isConfirmedLate(Ticket ticket, Tickets ahead, long now) {
-        return phase == Phase.REFUSING || isLate(ticket, workUntilAnswer(ticket, ahead, Estimate::fastest, now), now);
+    private boolean isConfirmedLate(Ticket ticket, Ahead ahead, long now) {
+        return phase == Phase.REFUSING
+                || isLate(ticket, workUntilAnswer(ticket, ahead, WorkEstimate::fastest, now), now);
     }
 
     private boolean isLate(Ticket ticket, double timeToApply, long now) {
         return (long) timeToApply + commits.usual() + ticket.margin > ticket.deadline - now;
     }
 
-    private double workUntilAnswer(Ticket ticket, Tickets ahead, ToDoubleFunction<Estimate> measure, long now) {
+    private double workUntilAnswer(Ticket ticket, Ahead ahead, ToDoubleFunction<WorkEstimate> measure, long now) {
         long workAhead = workOf(ahead, measure) - doneOfRunningEntry(measure, now);
-        return (double) workAhead + measure.applyAsDouble(ticket.estimate);
+        double own = measure.applyAsDouble(ticket.estimate);
+        return (double) workAhead
+                + (isOnTrial(ticket, workAhead, now) ? Math.min(own, (double) workOnTrial(ticket)) : own);
     }
 
-    private long doneOfRunningEntry(ToDoubleFunction<Estimate> measure, long now) {
+    /** Whether the command gets a chance to disprove its estimate, which would otherwise keep it out for ever. */
+    private static boolean isOnTrial(Ticket ticket, long workAhead, long now) {
+        return (workAhead < LITTLE_WORK || ticket.estimate.isOverdue(now)) && !ticket.estimate.isProvedSlow(now);
+    }
+
+    /** The most that a command on trial counts as. */
+    private static long workOnTrial(Ticket ticket) {
+        return Math.min(LITTLE_WORK, ticket.timeout() / 2);
+    }
+
+    private long doneOfRunningEntry(ToDoubleFunction<WorkEstimate> measure, long now) {
         if (inLog.isEmpty()) {
             return 0;
         }
@@ -323,25 +310,21 @@ final class OverloadRule {
     /** The work that the log can still take during a backlog, if that entry is the next one. */
     private long roomInLog(Ticket next, long now) {
         // One commit can stay open for a whole outage, and all that enters the log meanwhile has to run afterwards.
-        long longestAllowed = Math.max(2 * commits.usual(), (next.deadline - next.arrivedAt) / 2);
+        long longestAllowed = Math.max(2 * commits.usual(), next.timeout() / 2);
         return SECOND
                 + Math.min(commits.longest(), longestAllowed)
-                - workOf(Tickets.IN_LOG, Estimate::mean)
-                + doneOfRunningEntry(Estimate::mean, now);
+                - loggedWork.by(WorkEstimate::mean)
+                + doneOfRunningEntry(WorkEstimate::mean, now);
     }
 
-    private long workOf(Tickets tickets, ToDoubleFunction<Estimate> measure) {
-        double sum = 0;
-        // This runs several times for each command, so it creates no iterator.
-        for (int i = 0; i < inUse.size(); i++) {
-            Estimate estimate = inUse.get(i);
-            int count = tickets == Tickets.IN_LOG ? estimate.inLog : estimate.admitted;
-            sum += count * measure.applyAsDouble(estimate);
-        }
-        return (long) sum;
+    private long workOf(Ahead ahead, ToDoubleFunction<WorkEstimate> measure) {
+        return switch (ahead) {
+            case EXPECTED -> loggedWork.by(measure) + expectedWork.by(measure);
+            case IN_LOG -> loggedWork.by(measure);
+        };
     }
 
-    private Estimate estimateOf(Kind kind) {
-        return estimates.computeIfAbsent(kind.name(), name -> new Estimate(UNKNOWN_WORK));
+    private WorkEstimate estimateOf(Kind kind) {
+        return estimates.computeIfAbsent(kind.name(), name -> new WorkEstimate(UNKNOWN_WORK));
     }
 }

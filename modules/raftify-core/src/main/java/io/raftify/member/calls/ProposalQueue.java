@@ -48,13 +48,13 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     private static final class Proposal {
         final Attempt attempt;
         final Consumer<Outcome> ended;
-        final OverloadRule.Ticket ticket;
+        final Ticket ticket;
         final long term;
 
         /** Set when it is certain that the entry does not enter the log. */
         volatile @Nullable Outcome refusal;
 
-        Proposal(Attempt attempt, Consumer<Outcome> ended, OverloadRule.Ticket ticket, long term) {
+        Proposal(Attempt attempt, Consumer<Outcome> ended, Ticket ticket, long term) {
             this.attempt = attempt;
             this.ended = ended;
             this.ticket = ticket;
@@ -117,7 +117,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         boolean needsWatch = false;
         synchronized (this) {
             long now = clock.getAsLong();
-            OverloadRule.Ticket ticket = rule.admit(kind, attempt.deadline(), now);
+            Ticket ticket = rule.admit(kind, attempt.deadline(), now);
             if (ticket == null) {
                 refusal = tooLate(attempt, now);
             } else {
@@ -160,15 +160,17 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         Entry entry = sample.entry();
         WorkReferee.Kind kind = sample.ran() ? workload.lastRun() : null;
         synchronized (this) {
+            Ticket ticket = null;
             if (!unapplied.isEmpty()) {
                 // Entries with priority and entries of other leaders have not come through this queue.
                 Proposal first = unapplied.iterator().next();
                 if (first.fields().getTag() == entry.getTag() && first.fields().getSequence() == entry.getSequence()) {
+                    ticket = first.ticket;
                     endWork(first);
                 }
             }
             if (kind != null) {
-                rule.ran(kind, sample.workNanos(), sample.waitedNanos(), clock.getAsLong());
+                rule.ran(kind, ticket, sample.workNanos(), sample.waitedNanos(), clock.getAsLong());
             }
         }
     }
