@@ -27,9 +27,31 @@ public interface WorkReferee {
         public static final Kind UNNAMED = new Kind("", true);
     }
 
+    /**
+     * Who sends the commands of a kind.
+     *
+     * @since 0.1.0
+     */
+    enum Origin {
+        /** Somebody who waits for the answer, such as the application or a lock. */
+        CALLER,
+        TIMER,
+        /** The bookkeeping of effects, such as their completions. */
+        EFFECT
+    }
+
     /** Names and classifies a serialized command. */
     default Kind kindOf(ByteBuffer command) {
         return Kind.UNNAMED;
+    }
+
+    /**
+     * Tells who sends a kind that {@link #kindOf} has returned.
+     *
+     * @since 0.1.0
+     */
+    default Origin originOf(Kind kind) {
+        return Origin.CALLER;
     }
 
     /** The kind of the command that the state machine has just run, which it need not parse again. */

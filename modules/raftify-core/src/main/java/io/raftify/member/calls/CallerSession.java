@@ -11,6 +11,12 @@ import java.util.Set;
  */
 final class CallerSession {
 
+    /**
+     * Members forget a command once 100,000 later ones of its session are applied, and those of another queue can overtake it. So a session is
+     * retired when its oldest unanswered command is this far behind.
+     */
+    private static final int LONGEST_LEAD = 50_000;
+
     private final CommandId.Session name;
 
     /** Of these the outcome is not here yet, or unknown. Smallest first, as they were added. */
@@ -34,7 +40,9 @@ final class CallerSession {
         // Together: a sequence that others do not see yet must not fall below what they call answered.
         long sequence = ++last;
         unanswered.add(sequence);
-        return new Begun(new CommandId(name, sequence), unanswered.iterator().next());
+        long oldest = unanswered.iterator().next();
+        retired |= sequence - oldest >= LONGEST_LEAD;
+        return new Begun(new CommandId(name, sequence), oldest);
     }
 
     synchronized void answered(CommandId id) {

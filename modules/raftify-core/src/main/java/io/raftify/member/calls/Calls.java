@@ -3,6 +3,7 @@ package io.raftify.member.calls;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftify.internal.EffectCalls;
 import io.raftify.member.common.FailStop;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.common.KnownLeader;
@@ -280,7 +281,7 @@ public final class Calls {
         } else {
             Duration timeout = Objects.requireNonNullElse(responder.timeout(), UNLIMITED);
             ProposedEntry proposed = ProposedEntry.parse(entry.toByteArray());
-            takeFromPeer(new Attempt(proposed, System.nanoTime() + timeout.toNanos(), place), responder);
+            takeFromPeer(new Attempt(proposed, System.nanoTime() + timeout.toNanos(), place, false), responder);
         }
     }
 
@@ -332,6 +333,7 @@ public final class Calls {
         private final Entry.Builder entry;
         private final Place place;
         private final boolean priority;
+        private final boolean ofEffect = EffectCalls.isMarked();
         private final long begun = System.nanoTime();
         private final long deadline;
 
@@ -456,7 +458,7 @@ public final class Calls {
                 }
             };
             if (leader.equals(self)) {
-                own.take(new Attempt(sending, deadline, place), outcome -> ended.accept(outcome, null));
+                own.take(new Attempt(sending, deadline, place, ofEffect), outcome -> ended.accept(outcome, null));
             } else {
                 transport.call(
                         leader,

@@ -1,9 +1,11 @@
 package io.raftify.member.calls;
 
 import io.raftify.node.WorkReferee.Kind;
+import io.raftify.node.WorkReferee.Origin;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
@@ -37,7 +39,7 @@ final class OverloadRule {
     /** What exceeds this in one wait for a query is a stall, which says nothing about later commands. */
     private static final long LONGEST_USUAL_WAIT = SECOND / 4;
 
-    /** What happens to the first waiting entry. */
+    /** What happens to the entry whose turn has come. */
     enum Turn {
         PASS,
         WAIT,
@@ -46,7 +48,9 @@ final class OverloadRule {
 
     /** Which entries count as the work ahead of a command. */
     private enum Ahead {
-        /** Those in the log, and the waiting ones that will probably get there. */
+        /** All that have arrived before it. */
+        ADMITTED,
+        /** Those in the log, and the waiting ones that will probably get there before it. */
         EXPECTED,
         IN_LOG
     }
@@ -60,20 +64,35 @@ final class OverloadRule {
         REFUSING
     }
 
+    /**
+     * An entry that arrives.
+     *
+     * @param kind null for an entry without a command
+     * @param size in bytes
+     */
+    record Arrival(@Nullable Kind kind, Origin origin, Sender sender, int size, long deadline) {
+
+        boolean isRefusable() {
+            return kind != null && kind.refusable();
+        }
+
+        /** Timers and completions of effects are retried, so no deadline of theirs changes the order. */
+        boolean hasCaller() {
+            return kind != null && origin == Origin.CALLER;
+        }
+    }
+
     private final CommitTime commits;
     private final Map<String, WorkEstimate> estimates = new HashMap<>();
     private final WorkEstimate withoutCommand = new WorkEstimate(0);
 
-    private final Set<Ticket> waiting = new LinkedHashSet<>();
+    private final SenderQueues queues = new SenderQueues();
     private final Set<Ticket> inLog = new LinkedHashSet<>();
 
     /** Of the entries that wait, and of those in the log. */
     private final WorkSum admittedWork = new WorkSum();
 
     private final WorkSum loggedWork = new WorkSum();
-
-    /** Of the waiting entries that are not doubtful. The others would get commands refused that are in time without them. */
-    private final WorkSum expectedWork = new WorkSum();
 
     /** How long the apply thread waits for queries and captures, for each nanosecond of work. */
     private final RecentMean waitsPerWork = new RecentMean(0);
@@ -90,40 +109,64 @@ final class OverloadRule {
         this.lastRunAt = now;
     }
 
-    /**
-     * An entry arrives. Returns null if it is refused.
-     *
-     * @param kind null for an entry without a command
-     */
-    @Nullable Ticket admit(@Nullable Kind kind, long deadline, long now) {
+    /** Whether the room that is left in the gate is kept for other senders than that of the entry, which already has its place. */
+    boolean keepsRoomForOthers(Arrival arrival, PendingGate gate) {
+        if (phase == Phase.NO_BACKLOG) {
+            gate.forgetRefusals();
+            return false;
+        }
+        return arrival.isRefusable()
+                && ((gate.isShortOfPlaces() && queues.holdsOverAQuarterOfEntries(arrival.sender()))
+                        || (gate.isShortOfBytes() && queues.holdsOverAQuarterOfBytes(arrival.sender())));
+    }
+
+    /** Returns null if the entry is refused. */
+    @Nullable Ticket admit(Arrival arrival, long now) {
         updatePhase(now);
-        WorkEstimate estimate = kind == null ? withoutCommand : estimateOf(kind);
-        Ticket ticket = new Ticket(estimate, kind != null && kind.refusable(), now, deadline);
-        if (mayRefuse(ticket) && !admittedWork.isEmpty()) {
-            long margin = Math.min(ticket.timeout() / 5, SECOND);
-            ticket.margin = phase == Phase.REFUSING ? margin : 0;
-            if (seemsLate(ticket, Ahead.EXPECTED, now)) {
-                ticket.doubtful = isConfirmedLate(ticket, Ahead.EXPECTED, now);
-                if (ticket.doubtful && mayRefuseOnArrival(ticket, now)) {
-                    refused(ticket, now);
-                    return null;
-                }
-                // By the mean, this command arrives after the first refusal.
-                ticket.margin = margin;
-            }
+        Kind kind = arrival.kind();
+        SenderQueues.Queue queue = queues.of(arrival.sender());
+        QueueEstimate estimate = queues.estimateIn(queue, kind == null ? withoutCommand : estimateOf(kind));
+        Ticket ticket = new Ticket(queue, estimate, arrival.size(), arrival.isRefusable(), now, arrival.deadline());
+        if (arrival.hasCaller() && isJudging() && !admittedWork.isEmpty()) {
+            judge(ticket, now);
         }
-        waiting.add(ticket);
-        if (!ticket.doubtful) {
-            expectedWork.add(estimate);
+        if (ticket.doubtful && mayRefuseOnArrival(ticket, now)) {
+            refused(ticket, now);
+            return null;
         }
+        queues.add(ticket);
         admittedWork.add(estimate);
         return ticket;
     }
 
+    /** Makes the senders take turns if the arriving command needs that, and finds out whether it is late even so. */
+    private void judge(Ticket ticket, long now) {
+        long margin = ticket.refusable ? Math.min(ticket.timeout() / 5, SECOND) : 0;
+        ticket.margin = phase == Phase.REFUSING ? margin : 0;
+        if (!seemsLate(ticket, Ahead.ADMITTED, now)) {
+            return;
+        }
+        boolean needsTurns = isConfirmedLate(ticket, Ahead.ADMITTED, now) && !seemsLate(ticket, Ahead.IN_LOG, now);
+        if (needsTurns) {
+            queues.takeTurns(now);
+        }
+        if (seemsLate(ticket, Ahead.EXPECTED, now)) {
+            ticket.doubtful = ticket.refusable && isConfirmedLate(ticket, Ahead.EXPECTED, now);
+            // By the mean, this command arrives after the first refusal.
+            ticket.margin = margin;
+        } else if (needsTurns) {
+            queues.keepTurnsFor(ticket);
+        }
+    }
+
     /** One slow run multiplies the estimate of a long queue. So a command that has time waits for its turn, unless others have really waited. */
     private boolean mayRefuseOnArrival(Ticket ticket, long now) {
-        return ticket.timeout() < SECOND
-                || (!waiting.isEmpty() && now - waiting.iterator().next().arrivedAt >= ticket.timeout() / 2);
+        return ticket.timeout() < SECOND || ticket.queue.longestWait(now) >= ticket.timeout() / 2;
+    }
+
+    /** The waiting entry whose turn comes next. At least one must wait. */
+    Ticket next() {
+        return Objects.requireNonNull(queues.next(), "no entry waits");
     }
 
     /** Whether the log has room for a group of entries that begins with this one. */
@@ -137,7 +180,7 @@ final class OverloadRule {
     }
 
     /**
-     * The turn of the first waiting entry has come. After {@link Turn#PASS}, it counts as in the log.
+     * The turn of the {@link #next} entry has come. After {@link Turn#PASS}, it counts as in the log.
      *
      * @param heldUpByQuery whether a long query holds the leader up, so that a successor needs the entry at once
      */
@@ -161,7 +204,7 @@ final class OverloadRule {
         }
         ticket.passedAt = now;
         ticket.estimate.callPassed();
-        endWait(ticket);
+        queues.passed(ticket);
         inLog.add(ticket);
         loggedWork.add(ticket.estimate);
         return Turn.PASS;
@@ -198,17 +241,9 @@ final class OverloadRule {
     void remove(Ticket ticket) {
         if (inLog.remove(ticket)) {
             loggedWork.remove(ticket.estimate);
-        } else {
-            endWait(ticket);
         }
+        queues.remove(ticket);
         admittedWork.remove(ticket.estimate);
-    }
-
-    private void endWait(Ticket ticket) {
-        waiting.remove(ticket);
-        if (!ticket.doubtful) {
-            expectedWork.remove(ticket.estimate);
-        }
     }
 
     /**
@@ -221,6 +256,10 @@ final class OverloadRule {
         // A short run that has waited behind others says nothing about its own command.
         boolean late = ticket != null && now - ticket.deadline > 0 && work > workOnTrial(ticket);
         estimateOf(kind).add(totalWork / PERIOD, work, late, now);
+        if (ticket != null && hasBacklog()) {
+            ticket.estimate.add(totalWork / PERIOD, work, late, now);
+            queues.ran(ticket, work);
+        }
         waitsPerWork.add(totalWork / PERIOD, (double) Math.min(waited, LONGEST_USUAL_WAIT), (double) Math.max(1, work));
         lastRunAt = now;
         if (phase == Phase.MEASURING) {
@@ -243,9 +282,11 @@ final class OverloadRule {
             }
         } else if (excess < LITTLE_WORK && !(phase == Phase.REFUSING && now - lastRefusalAt < SECOND)) {
             phase = Phase.NO_BACKLOG;
+            queues.endBacklog();
         } else if (phase == Phase.MEASURING && workOnBacklog >= SECOND) {
             phase = Phase.JUDGING;
         }
+        queues.endTurnsUnlessNeeded(now);
     }
 
     private void beginBacklog(long now) {
@@ -282,15 +323,16 @@ final class OverloadRule {
     }
 
     private double workUntilAnswer(Ticket ticket, Ahead ahead, ToDoubleFunction<WorkEstimate> measure, long now) {
-        long workAhead = workOf(ahead, measure) - doneOfRunningEntry(measure, now);
-        double own = measure.applyAsDouble(ticket.estimate);
+        long workAhead = workAhead(ticket, ahead, measure) - doneOfRunningEntry(measure, now);
+        double own = measure.applyAsDouble(ticket.estimate.current());
         return (double) workAhead
                 + (isOnTrial(ticket, workAhead, now) ? Math.min(own, (double) workOnTrial(ticket)) : own);
     }
 
     /** Whether the command gets a chance to disprove its estimate, which would otherwise keep it out for ever. */
     private static boolean isOnTrial(Ticket ticket, long workAhead, long now) {
-        return (workAhead < LITTLE_WORK || ticket.estimate.isOverdue(now)) && !ticket.estimate.isProvedSlow(now);
+        WorkEstimate estimate = ticket.estimate.current();
+        return (workAhead < LITTLE_WORK || estimate.isOverdue(now)) && !estimate.isProvedSlow(now);
     }
 
     /** The most that a command on trial counts as. */
@@ -304,7 +346,7 @@ final class OverloadRule {
         }
         Ticket running = inLog.iterator().next();
         long elapsed = Math.min(now - lastRunAt, now - running.passedAt - commits.usual());
-        return Math.max(0, Math.min(elapsed, (long) measure.applyAsDouble(running.estimate)));
+        return Math.max(0, Math.min(elapsed, (long) measure.applyAsDouble(running.estimate.current())));
     }
 
     /** The work that the log can still take during a backlog, if that entry is the next one. */
@@ -317,9 +359,10 @@ final class OverloadRule {
                 + doneOfRunningEntry(WorkEstimate::mean, now);
     }
 
-    private long workOf(Ahead ahead, ToDoubleFunction<WorkEstimate> measure) {
+    private long workAhead(Ticket ticket, Ahead ahead, ToDoubleFunction<WorkEstimate> measure) {
         return switch (ahead) {
-            case EXPECTED -> loggedWork.by(measure) + expectedWork.by(measure);
+            case ADMITTED -> admittedWork.by(measure);
+            case EXPECTED -> loggedWork.by(measure) + queues.workBefore(ticket, measure);
             case IN_LOG -> loggedWork.by(measure);
         };
     }

@@ -7,6 +7,8 @@ final class PendingGate {
     private final long maxBytes;
     private int count;
     private long bytes;
+    private volatile boolean refusedForCount;
+    private volatile boolean refusedForBytes;
 
     PendingGate(int maxCount, long maxBytes) {
         this.maxCount = maxCount;
@@ -15,7 +17,12 @@ final class PendingGate {
 
     /** Whether there was room; if so, {@link #leave} must follow exactly once. One alone always has room. */
     synchronized boolean enter(int size) {
-        if (count >= maxCount || (count > 0 && bytes + size > maxBytes)) {
+        if (count >= maxCount) {
+            refusedForCount = true;
+            return false;
+        }
+        if (count > 0 && bytes + size > maxBytes) {
+            refusedForBytes = true;
             return false;
         }
         count++;
@@ -30,6 +37,27 @@ final class PendingGate {
 
     synchronized int count() {
         return count;
+    }
+
+    /** Whether the limit on the number has refused a call, and is now in its last tenth. */
+    boolean isShortOfPlaces() {
+        return refusedForCount && count() > maxCount - maxCount / 10;
+    }
+
+    /** Whether the limit on the bytes has refused a call, and is now in its last tenth. */
+    boolean isShortOfBytes() {
+        return refusedForBytes && bytes() > maxBytes - maxBytes / 10;
+    }
+
+    private synchronized long bytes() {
+        return bytes;
+    }
+
+    void forgetRefusals() {
+        if (refusedForCount || refusedForBytes) {
+            refusedForCount = false;
+            refusedForBytes = false;
+        }
     }
 
     @Override

@@ -15,6 +15,14 @@ final class Place {
         this.size = size;
     }
 
+    PendingGate gate() {
+        return gate;
+    }
+
+    int size() {
+        return size;
+    }
+
     /** Takes the place for its first holder. Returns false if the gate is full. */
     synchronized boolean take() {
         holders = gate.enter(size) ? 1 : 0;

@@ -4,11 +4,12 @@ import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.WorkReferee;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the entries that the leader has accepted, and passes them to the log in order, as far as the {@link OverloadRule} allows.
+ * Holds the entries that the leader has accepted, and passes them to the log in the order and at the pace of the {@link OverloadRule}.
  *
  * <p>It passes them in groups that grow with the load: entries wait until there are as many of them as are under way. A single one
  * is passed on at once, and so is whatever waits when the last one under way has ended. Without this, hundreds of callers, each on a
@@ -76,7 +77,9 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     // Guarded by this.
     private final CommitTime commits = new CommitTime();
     private final OverloadRule rule;
-    private final Deque<Proposal> waiting = new ArrayDeque<>();
+
+    /** In the order of arrival. */
+    private final Map<Ticket, Proposal> waiting = new LinkedHashMap<>();
 
     /** The entries that were passed to the log, and have no outcome yet. */
     private final Set<Proposal> underWay = new LinkedHashSet<>();
@@ -110,18 +113,18 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     }
 
     private void enqueue(Attempt attempt, Consumer<Outcome> ended) {
-        Entry fields = attempt.entry().fields();
-        WorkReferee.Kind kind =
-                fields.hasCommand() ? workload.kindOf(fields.getCommand().asReadOnlyByteBuffer()) : null;
+        OverloadRule.Arrival arrival = arrivalOf(attempt);
+        PendingGate gate = attempt.place().gate();
         Outcome refusal = null;
         boolean needsWatch = false;
         synchronized (this) {
             long now = clock.getAsLong();
-            Ticket ticket = rule.admit(kind, attempt.deadline(), now);
+            boolean crowded = rule.keepsRoomForOthers(arrival, gate);
+            Ticket ticket = crowded ? null : rule.admit(arrival, now);
             if (ticket == null) {
-                refusal = tooLate(attempt, now);
+                refusal = crowded ? keptForOthers(gate, now) : tooLate(attempt, now);
             } else {
-                waiting.add(new Proposal(attempt, ended, ticket, log.ledTerm()));
+                waiting.put(ticket, new Proposal(attempt, ended, ticket, log.ledTerm()));
                 needsWatch = !watched;
                 watched = true;
             }
@@ -135,6 +138,23 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             pending.add(this);
         }
         passOn();
+    }
+
+    private OverloadRule.Arrival arrivalOf(Attempt attempt) {
+        Entry fields = attempt.entry().fields();
+        WorkReferee.Kind kind =
+                fields.hasCommand() ? workload.kindOf(fields.getCommand().asReadOnlyByteBuffer()) : null;
+        WorkReferee.Origin origin = kind == null ? WorkReferee.Origin.CALLER : workload.originOf(kind);
+        return new OverloadRule.Arrival(
+                kind, origin, Sender.of(attempt, origin), attempt.place().size(), attempt.deadline());
+    }
+
+    private Outcome keptForOthers(PendingGate gate, long now) {
+        refusals.add(now);
+        return Outcome.of(
+                Outcome.Kind.OVERLOADED,
+                "too many proposals are in flight on the leader: " + gate
+                        + ". The rest is kept for other senders. Retry later, or reduce the load");
     }
 
     private Outcome tooLate(Attempt attempt, long now) {
@@ -185,8 +205,8 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             while (!underWay.isEmpty() && underWay.iterator().next().term != term) {
                 release(underWay.iterator().next());
             }
-            while (!waiting.isEmpty() && waiting.element().term != term) {
-                refused.add(refuse(waiting.remove(), TERM_ENDED));
+            while (!waiting.isEmpty() && oldestWaiting().term != term) {
+                refused.add(refuse(endWait(oldestWaiting().ticket), TERM_ENDED));
             }
             if (rule.hasBacklog() && now - searchedAt >= SEARCH_INTERVAL_NANOS) {
                 searchedAt = now;
@@ -240,11 +260,12 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         long now = clock.getAsLong();
         List<Proposal> group = new ArrayList<>();
         while (!waiting.isEmpty()) {
-            OverloadRule.Turn turn = rule.turnOf(waiting.element().ticket, held, now);
+            Ticket ticket = rule.next();
+            OverloadRule.Turn turn = rule.turnOf(ticket, held, now);
             if (turn == OverloadRule.Turn.WAIT) {
                 break;
             }
-            Proposal next = waiting.remove();
+            Proposal next = endWait(ticket);
             if (turn == OverloadRule.Turn.REFUSE) {
                 refuse(next, tooLate(next.attempt, now));
             } else {
@@ -259,7 +280,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
 
     private boolean isGroupDue() {
         return (waiting.size() >= underWay.size() || rule.hasGroupWaiting())
-                && rule.hasRoomForGroup(waiting.element().ticket, clock.getAsLong());
+                && rule.hasRoomForGroup(rule.next(), clock.getAsLong());
     }
 
     /** Passes the entry to the log, or tells its proposer why it does not get there. */
@@ -297,9 +318,17 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         return commands;
     }
 
+    private Proposal oldestWaiting() {
+        return waiting.values().iterator().next();
+    }
+
+    private Proposal endWait(Ticket ticket) {
+        return Objects.requireNonNull(waiting.remove(ticket));
+    }
+
     private List<Proposal> removeWaiting(Predicate<Proposal> test) {
         List<Proposal> removed = new ArrayList<>();
-        waiting.removeIf(proposal -> test.test(proposal) && removed.add(proposal));
+        waiting.values().removeIf(proposal -> test.test(proposal) && removed.add(proposal));
         return removed;
     }
 

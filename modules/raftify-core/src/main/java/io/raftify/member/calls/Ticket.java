@@ -6,13 +6,22 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Ticket {
 
-    final WorkEstimate estimate;
+    static final long NOT_CHARGED = -1;
+
+    final SenderQueues.Queue queue;
+    final QueueEstimate estimate;
+
+    /** In bytes, as {@code max-pending-bytes} counts it. */
+    final int size;
 
     /** Whether the entry can be too late. */
     final boolean refusable;
 
     final long arrivedAt;
     final long deadline;
+
+    /** Its position in the order of arrival. */
+    long number;
 
     /** The time that it must have to spare. */
     long margin;
@@ -23,8 +32,19 @@ final class Ticket {
     /** When it has entered the log. */
     long passedAt;
 
-    Ticket(WorkEstimate estimate, boolean refusable, long arrivedAt, long deadline) {
+    /** The work that its queue was charged then. */
+    long charge = NOT_CHARGED;
+
+    Ticket(
+            SenderQueues.Queue queue,
+            QueueEstimate estimate,
+            int size,
+            boolean refusable,
+            long arrivedAt,
+            long deadline) {
+        this.queue = queue;
         this.estimate = estimate;
+        this.size = size;
         this.refusable = refusable;
         this.arrivedAt = arrivedAt;
         this.deadline = deadline;

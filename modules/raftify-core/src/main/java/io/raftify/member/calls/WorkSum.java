@@ -15,10 +15,10 @@ final class WorkSum {
 
     private static final class Term {
 
-        private final WorkEstimate estimate;
+        private final QueueEstimate estimate;
         private int count;
 
-        Term(WorkEstimate estimate) {
+        Term(QueueEstimate estimate) {
             this.estimate = estimate;
         }
     }
@@ -26,7 +26,7 @@ final class WorkSum {
     /** One for each estimate that has entries here. */
     private final List<Term> terms = new ArrayList<>();
 
-    void add(WorkEstimate estimate) {
+    void add(QueueEstimate estimate) {
         int index = indexOf(estimate);
         if (index == terms.size()) {
             terms.add(new Term(estimate));
@@ -35,14 +35,14 @@ final class WorkSum {
     }
 
     /** The estimate must have been added. */
-    void remove(WorkEstimate estimate) {
+    void remove(QueueEstimate estimate) {
         int index = indexOf(estimate);
         if (--terms.get(index).count == 0) {
             terms.remove(index);
         }
     }
 
-    private int indexOf(WorkEstimate estimate) {
+    private int indexOf(QueueEstimate estimate) {
         int index = 0;
         while (index < terms.size() && !terms.get(index).estimate.equals(estimate)) {
             index++;
@@ -55,7 +55,7 @@ final class WorkSum {
     }
 
     void forEachEstimate(Consumer<WorkEstimate> action) {
-        terms.forEach(term -> action.accept(term.estimate));
+        terms.forEach(term -> action.accept(term.estimate.current()));
     }
 
     /** In nanoseconds. */
@@ -63,7 +63,7 @@ final class WorkSum {
         double sum = 0;
         for (int i = 0; i < terms.size(); i++) {
             Term term = terms.get(i);
-            sum += term.count * measure.applyAsDouble(term.estimate);
+            sum += term.count * measure.applyAsDouble(term.estimate.current());
         }
         return (long) sum;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftify.fuzz.Fuzz;
+import io.raftify.internal.EffectCalls;
 import io.raftify.member.ConnectedTransport;
 import io.raftify.member.common.FailStop;
 import io.raftify.member.common.KnownLeader;
@@ -35,8 +36,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -96,6 +99,12 @@ class CallsTest {
     }
 
     private Calls calls(RaftNodeSettings.Builder settings) {
+        return calls(
+                settings,
+                (attempt, ended) -> ended.accept(Outcome.result(attempt.entry().bytes())));
+    }
+
+    private Calls calls(RaftNodeSettings.Builder settings, Calls.Leader own) {
         return new Calls(
                 new MemberContext(
                         settings.build(),
@@ -107,7 +116,7 @@ class CallsTest {
                         clock),
                 () -> 7,
                 System::currentTimeMillis,
-                (attempt, ended) -> ended.accept(Outcome.result(attempt.entry().bytes())),
+                own,
                 lostMajority,
                 pending,
                 new Refusals());
@@ -680,6 +689,41 @@ class CallsTest {
             taken.add(next());
         }
         return taken;
+    }
+
+    @Test
+    @Tag("extended")
+    void cheapCallsThatOvertakeAnImportDoNotPushItOutOfItsSession() {
+        leader.set("n1");
+        List<Entry> rows = new ArrayList<>();
+        Map<Long, Integer> overtakingBySession = new HashMap<>();
+        Calls onLeader = calls(settings(), (attempt, ended) -> {
+            Entry entry = attempt.entry().fields();
+            if (attempt.ofEffect()) {
+                overtakingBySession.merge(entry.getTag(), 1, Integer::sum);
+                ended.accept(Outcome.result(new byte[0]));
+            } else {
+                rows.add(entry);
+            }
+        });
+        for (int i = 0; i < 10; i++) {
+            assertThat(onLeader.propose(new byte[] {1}, null, Duration.ofHours(1)))
+                    .isNotDone();
+        }
+
+        EffectCalls.mark(true);
+        try {
+            for (int i = 0; i < 150_000; i++) {
+                assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1)))
+                        .isCompleted();
+            }
+        } finally {
+            EffectCalls.mark(false);
+        }
+
+        assertThat(rows).hasSize(10);
+        assertThat(overtakingBySession).hasSize(2);
+        assertThat(overtakingBySession.get(rows.get(0).getTag())).isBetween(1, 50_000);
     }
 
     /** Answers what there is an answer for; the rest is up to the test. */

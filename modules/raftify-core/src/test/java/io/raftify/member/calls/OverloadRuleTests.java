@@ -238,7 +238,7 @@ class OverloadRuleTests {
     }
 
     @Test
-    void timersAndEntriesWithoutACommandAreNeverRefusedAndKeepTheirTurn() {
+    void timersAndEntriesWithoutACommandAreNeverRefused() {
         List<Call> earlier = arrive(3, 10, WORK, TIMEOUT);
 
         Call ordinary = leader.call("work", WORK, SECOND);
@@ -248,7 +248,9 @@ class OverloadRuleTests {
 
         assertThat(ordinary.refused()).isTrue();
         assertThat(List.of(timer, empty)).allMatch(call -> call.applied);
-        assertThat(count(earlier, call -> call.endedAt > timer.endedAt)).isZero();
+        assertThat(count(earlier, call -> call.endedAt > empty.endedAt))
+                .as("overtaken within their queue")
+                .isZero();
     }
 
     @Test

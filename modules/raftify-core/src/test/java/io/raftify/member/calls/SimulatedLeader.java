@@ -115,7 +115,7 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     }
 
     static Attempt attempt(byte[] entry, long deadline) {
-        return new Attempt(ProposedEntry.parse(entry), deadline, new Place(new PendingGate(1, 0), 0));
+        return new Attempt(ProposedEntry.parse(entry), deadline, new Place(new PendingGate(1, 0), 0), false);
     }
 
     private void look() {
@@ -162,7 +162,8 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
         Place place = new Place(gate, entrySize);
         if (place.take()) {
             ProposedEntry proposed = ProposedEntry.parse(entry.build().toByteArray());
-            queue.take(new Attempt(proposed, call.deadline, place), outcome -> end(call, outcome.kind()));
+            Attempt attempt = new Attempt(proposed, call.deadline, place, sender.equals(EFFECT));
+            queue.take(attempt, outcome -> end(call, outcome.kind()));
             place.release();
         } else {
             end(call, Outcome.Kind.OVERLOADED);
@@ -235,6 +236,15 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     public Kind kindOf(ByteBuffer command) {
         String name = UTF_8.decode(command).toString();
         return new Kind(name, !EXEMPT.contains(name));
+    }
+
+    @Override
+    public Origin originOf(Kind kind) {
+        return switch (kind.name()) {
+            case TIMER -> Origin.TIMER;
+            case COMPLETION -> Origin.EFFECT;
+            default -> Origin.CALLER;
+        };
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.raftify.replication.apply;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.raftify.node.WorkReferee;
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.timers.TaskHandlers;
@@ -22,10 +23,14 @@ public final class BeanWorkload implements WorkReferee {
     /** The name follows the id of the codec, at the beginning of an envelope. */
     private static final int HEAD_BYTES = 1_024;
 
+    private record Known(Kind kind, Origin origin) {}
+
+    private static final Known UNNAMED = new Known(Kind.UNNAMED, Origin.CALLER);
+
     private final BeanCatalog catalog;
     private final TaskHandlers tasks;
     private final LongSupplier waitedNanos;
-    private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+    private final Map<String, Known> commands = new ConcurrentHashMap<>();
     private volatile Kind lastRun = Kind.UNNAMED;
 
     public BeanWorkload(BeanCatalog catalog, TaskHandlers tasks, LongSupplier waitedNanos) {
@@ -36,12 +41,17 @@ public final class BeanWorkload implements WorkReferee {
 
     @Override
     public Kind kindOf(ByteBuffer command) {
-        return kindNamed(nameOf(command));
+        return named(nameOf(command)).kind();
+    }
+
+    @Override
+    public Origin originOf(Kind kind) {
+        return commands.getOrDefault(kind.name(), UNNAMED).origin();
     }
 
     /** The state machine begins to run this command. */
     public void running(String name) {
-        lastRun = kindNamed(name);
+        lastRun = named(name).kind();
     }
 
     @Override
@@ -49,23 +59,25 @@ public final class BeanWorkload implements WorkReferee {
         return lastRun;
     }
 
-    private Kind kindNamed(String name) {
-        Kind kind = kinds.get(name);
-        if (kind == null) {
-            kind = kinds.computeIfAbsent(name, this::classify);
+    private Known named(String name) {
+        Known known = commands.get(name);
+        if (known == null) {
+            known = commands.computeIfAbsent(name, this::classify);
         }
-        return kind != null ? kind : Kind.UNNAMED;
+        return known != null ? known : UNNAMED;
     }
 
     /** Returns null if this build has no such command. */
-    private @Nullable Kind classify(String name) {
+    private @Nullable Known classify(String name) {
         BeanCatalog.Target target = catalog.isReady() ? catalog.command(name) : null;
         if (target == null) {
             return null;
         }
-        boolean exempt = tasks.isTaskCommand(target.method())
-                || ReplicatedBean.isLibrary(target.method().beanClass());
-        return new Kind(name, !exempt);
+        ReplicatedMethod command = target.method();
+        if (tasks.isTaskCommand(command)) {
+            return new Known(new Kind(name, false), tasks.isTimer(command) ? Origin.TIMER : Origin.EFFECT);
+        }
+        return new Known(new Kind(name, !ReplicatedBean.isLibrary(command.beanClass())), Origin.CALLER);
     }
 
     /** Copies only the head, because protobuf would copy all of a read-only buffer. Returns an empty name for bytes that are no envelope. */

@@ -1,6 +1,7 @@
 package io.raftify.replication.call;
 
 import io.raftify.client.threads.CallPool;
+import io.raftify.internal.EffectCalls;
 import io.raftify.node.CallKey;
 import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.NoLeaderException;
@@ -21,6 +22,7 @@ final class TwoDigestProposal extends CompletableFuture<byte[]> {
 
     private final BiFunction<CallKey, Duration, CompletableFuture<byte[]>> proposer;
     private final long deadline;
+    private final boolean ofEffect = EffectCalls.isMarked();
     private volatile @Nullable CompletableFuture<byte[]> current;
     private volatile boolean abandoned;
 
@@ -63,7 +65,12 @@ final class TwoDigestProposal extends CompletableFuture<byte[]> {
                     "Not applied: the call ended before its arguments were compared with those of the"
                             + " earlier call with its idempotency key. Retry with the same key.");
         }
-        propose(key, null, Duration.ofNanos(left));
+        EffectCalls.mark(ofEffect);
+        try {
+            propose(key, null, Duration.ofNanos(left));
+        } finally {
+            EffectCalls.mark(false);
+        }
     }
 
     /** The member completes a cancelled proposal with what it knows of the outcome. */

@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.internal.EffectCalls;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,13 @@ final class EffectThread extends Thread {
     void begin(String runningTask) {
         task = runningTask;
         noticed = false;
+        EffectCalls.mark(true);
     }
 
     /** Clears the interrupt status. Returns whether it was set, and was neither read nor restored since {@link #begin}. */
     boolean end() {
         task = null;
+        EffectCalls.mark(false);
         return interrupted() && !noticed;
     }
 

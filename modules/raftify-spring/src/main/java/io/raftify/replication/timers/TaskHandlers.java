@@ -72,7 +72,11 @@ public final class TaskHandlers {
 
     /** Whether the command is a timer, or one of the table's own. */
     public boolean isTaskCommand(ReplicatedMethod command) {
-        return command.beanClass() == TimerTable.class || timers.containsKey(command.command());
+        return command.beanClass() == TimerTable.class || isTimer(command);
+    }
+
+    public boolean isTimer(ReplicatedMethod command) {
+        return timers.containsKey(command.command());
     }
 
     /** How members announce that they have a handler. */
