@@ -2,6 +2,7 @@ package io.raftify.node;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member needs from its state machine to estimate the work of commands. Thread-safe, and no method blocks.
@@ -54,8 +55,11 @@ public interface WorkReferee {
         return Origin.CALLER;
     }
 
-    /** The kind of the command that the state machine has just run, which it need not parse again. */
-    default Kind lastRun() {
+    /**
+     * The kind of the command that the state machine has just run, which it need not parse again. Null if it has skipped the command, so that
+     * the time says nothing about its kind.
+     */
+    default @Nullable Kind lastRun() {
         return Kind.UNNAMED;
     }
 

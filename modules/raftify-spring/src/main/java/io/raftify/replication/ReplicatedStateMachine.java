@@ -152,9 +152,9 @@ public final class ReplicatedStateMachine implements StateMachine, MigratedKeys 
         this.reader = parts.commandReader();
         this.rollbackRules = parts.rollbackRules;
         this.clearCaches = parts.caches::clear;
-        this.application = parts.commandApplication(this::formatLevel, this::isEntryOfPreview5);
         this.digests = new StateDigests(applicationState);
         this.workload = new BeanWorkload(parts.catalog, parts.tasks, () -> gate.waitedNanos() + digests.captureNanos());
+        this.application = parts.commandApplication(this::formatLevel, this::isEntryOfPreview5, workload::timerSkipped);
         this.withoutDeployment = new EntryWriter(workload);
         this.checkpoints = new Checkpoints(digests, divergence, ReplicatedStateMachine::hash);
         this.origin = new StateOrigin(checkpoints, deployments);

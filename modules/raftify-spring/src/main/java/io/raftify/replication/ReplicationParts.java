@@ -291,7 +291,7 @@ final class ReplicationParts {
         return new CommandReader(catalog, codecs, this::build, dataLoss, watch);
     }
 
-    CommandApplication commandApplication(IntSupplier formatLevel, BooleanSupplier ofPreview5) {
+    CommandApplication commandApplication(IntSupplier formatLevel, BooleanSupplier ofPreview5, Runnable timerSkipped) {
         advice.followEntries(formatLevel, ofPreview5);
         TimerAccess timers = new TimerAccess(tasks, appliedCommands, admission::isAnnouncedByPeer);
         return new CommandApplication(
@@ -302,6 +302,7 @@ final class ReplicationParts {
                 formatLevel,
                 ofPreview5,
                 timers,
+                timerSkipped,
                 thrownHere,
                 watch,
                 copyWatch);

@@ -268,6 +268,11 @@ final class OverloadRule {
         updatePhase(now);
     }
 
+    /** The entry was applied without running a command, so it gives no sample. */
+    void skipped(Ticket ticket, long work) {
+        queues.ran(ticket, work);
+    }
+
     /** The estimated work of all admitted entries. */
     long work() {
         return admittedWork.by(WorkEstimate::mean);

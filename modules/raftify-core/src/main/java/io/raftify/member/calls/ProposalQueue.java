@@ -191,6 +191,8 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             }
             if (kind != null) {
                 rule.ran(kind, ticket, sample.workNanos(), sample.waitedNanos(), clock.getAsLong());
+            } else if (ticket != null) {
+                rule.skipped(ticket, sample.workNanos());
             }
         }
     }

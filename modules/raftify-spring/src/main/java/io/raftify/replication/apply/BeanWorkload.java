@@ -31,7 +31,7 @@ public final class BeanWorkload implements WorkReferee {
     private final TaskHandlers tasks;
     private final LongSupplier waitedNanos;
     private final Map<String, Known> commands = new ConcurrentHashMap<>();
-    private volatile Kind lastRun = Kind.UNNAMED;
+    private volatile @Nullable Kind lastRun = Kind.UNNAMED;
 
     public BeanWorkload(BeanCatalog catalog, TaskHandlers tasks, LongSupplier waitedNanos) {
         this.catalog = catalog;
@@ -54,8 +54,13 @@ public final class BeanWorkload implements WorkReferee {
         lastRun = named(name).kind();
     }
 
+    /** The running command is a timer that does not fire, such as a second proposal of one that has waited beyond its timeout. */
+    public void timerSkipped() {
+        lastRun = null;
+    }
+
     @Override
-    public Kind lastRun() {
+    public @Nullable Kind lastRun() {
         return lastRun;
     }
 

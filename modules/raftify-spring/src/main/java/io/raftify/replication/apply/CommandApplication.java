@@ -64,6 +64,7 @@ public final class CommandApplication {
     private final BooleanSupplier ofPreview5;
 
     private final TimerAccess timers;
+    private final Runnable timerSkipped;
     private final ThrownHere thrownHere;
     private final CommandWatch watch;
     private final CopyWatch copyWatch;
@@ -77,6 +78,7 @@ public final class CommandApplication {
             IntSupplier formatLevel,
             BooleanSupplier ofPreview5,
             TimerAccess timers,
+            Runnable timerSkipped,
             ThrownHere thrownHere,
             CommandWatch watch,
             CopyWatch copyWatch) {
@@ -87,6 +89,7 @@ public final class CommandApplication {
         this.formatLevel = formatLevel;
         this.ofPreview5 = ofPreview5;
         this.timers = timers;
+        this.timerSkipped = timerSkipped;
         this.thrownHere = thrownHere;
         this.watch = watch;
         this.copyWatch = copyWatch;
@@ -143,6 +146,7 @@ public final class CommandApplication {
         CommandEffects effects = context.effects();
         effects.begin(command.method(), timers);
         if (!timers.admit(command.method(), command.arguments(), context)) {
+            timerSkipped.run();
             return encode(command, null);
         }
         byte[] result;
