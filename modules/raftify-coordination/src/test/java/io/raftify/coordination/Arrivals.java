@@ -6,6 +6,7 @@ import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.test.RaftCluster;
+import io.raftify.test.RaftClusterNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,14 @@ final class Arrivals {
 
     static List<Workshop> onAllMembers(RaftCluster cluster) {
         return cluster.nodes().stream().map(node -> node.bean(Workshop.class)).toList();
+    }
+
+    static List<Workshop> onFollowers(RaftCluster cluster) {
+        RaftClusterNode leader = cluster.leader();
+        return cluster.nodes().stream()
+                .filter(node -> !node.equals(leader))
+                .map(node -> node.bean(Workshop.class))
+                .toList();
     }
 
     Arrivals atOnce(int count) {
