@@ -6,4 +6,18 @@ public final class OverloadedException extends ProposalRejectedException {
     public OverloadedException(String message) {
         super(message);
     }
+
+    private OverloadedException(String message, boolean withStackTrace) {
+        super(message, withStackTrace);
+    }
+
+    /**
+     * For implementations of {@link RaftNode}: creates a refusal without a stack trace. An overloaded member creates thousands a second, mostly
+     * on threads that have nothing to do with the caller.
+     *
+     * @since 0.1.0
+     */
+    public static OverloadedException withoutStackTrace(String message) {
+        return new OverloadedException(message, false);
+    }
 }

@@ -248,8 +248,9 @@ public final class Calls {
         if (!call.place.take()) {
             refusals.add(System.nanoTime());
             call.neverBegun();
-            return CompletableFuture.failedFuture(
-                    call.refused("too many proposals are in flight on this member: " + gate, OverloadedException::new));
+            return CompletableFuture.failedFuture(call.refused(
+                    "too many proposals are in flight on this member: " + gate,
+                    OverloadedException::withoutStackTrace));
         }
         // The caller's own thread gives it its position. If the clock did that, the caller's next command could come
         // first.
@@ -526,7 +527,7 @@ public final class Calls {
                 case KEY_EXPIRED -> refusedByLeader(by, reason, ExpiredCallException::new);
                 case FORGOTTEN -> forgotten(by);
                 case UNKNOWN, NOT_TAKEN -> notDecided(by, outcome, failure);
-                case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::new);
+                case OVERLOADED -> refusedByLeader(by, reason, OverloadedException::withoutStackTrace);
                 case DISK_FULL -> refusedByLeader(by, reason, DiskFullException::new);
                 case UNSUPPORTED -> refusedByLeader(by, reason, Calls::unsupported);
                 case UNSUPPORTED_FOR_NOW -> awaitSwitch(by, reason);
@@ -674,7 +675,7 @@ public final class Calls {
         void abandon(String why) {
             if (!isWithLeader() && hasWaitedForRoom()) {
                 refusals.add(System.nanoTime());
-                end(why + "; " + CROWDED, OverloadedException::new);
+                end(why + "; " + CROWDED, OverloadedException::withoutStackTrace);
             } else {
                 end(why + "; " + lastReason(), NoLeaderException::new);
             }

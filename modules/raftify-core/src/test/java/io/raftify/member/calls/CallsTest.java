@@ -692,6 +692,18 @@ class CallsTest {
     }
 
     @Test
+    void refusalForOverloadHasNoStackTraceButCanNameItsCaller() {
+        answers.add(Outcome.of(Kind.OVERLOADED, "too late"));
+
+        Throwable refusal = propose(LONG).handle((result, failure) -> failure).join();
+        refusal.addSuppressed(new IllegalStateException("called from here"));
+
+        assertThat(refusal).isInstanceOf(OverloadedException.class).hasMessageContaining("too late");
+        assertThat(refusal.getStackTrace()).isEmpty();
+        assertThat(refusal.getSuppressed()).hasSize(1);
+    }
+
+    @Test
     @Tag("extended")
     void cheapCallsThatOvertakeAnImportDoNotPushItOutOfItsSession() {
         leader.set("n1");
