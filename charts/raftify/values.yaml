@@ -13,7 +13,7 @@ config: {}
 
 http:
   port: 8080
-  # The actuator's port, if it is not the same.
+  # The actuator's port, if it is not the same. Without one, probes and scrapes wait behind the requests of an overload, and fail.
   managementPort: 0
   actuatorPath: /actuator
 

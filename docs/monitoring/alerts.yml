@@ -149,12 +149,13 @@ groups:
           runbook_url: docs/troubleshooting.md#calls-are-slow
 
       - alert: RaftifyNearCapacity
-        expr: avg_over_time(raftify_apply_utilization[5m]) > 0.8
+        # Earlier releases lack the second meter.
+        expr: avg_over_time(raftify_apply_utilization[5m]) + (avg_over_time(raftify_apply_blocked[5m]) or 0 * avg_over_time(raftify_apply_utilization[5m])) > 0.8
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} runs commands for over 80 % of the time."
+          summary: "{{ $labels.instance }} runs commands, or lets them wait for queries, for over 80 % of the time."
           runbook_url: docs/troubleshooting.md#the-cluster-is-overloaded
 
       - alert: RaftifySlowDisk

@@ -249,6 +249,23 @@ tests:
           - labels: '{alertname="RaftifyNearCapacity",job="shop"}'
             value: 1
 
+  - name: RaftifyNearCapacity because of queries
+    interval: 1m
+    input_series:
+      - series: 'raftify_apply_utilization{job="shop",instance="a"}'
+        values: 0.33x60
+      - series: 'raftify_apply_blocked{job="shop",instance="a"}'
+        values: 0.3x29 0.65x30
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyNearCapacity",job="shop"}'
+            value: 1
+
   - name: RaftifyQueriesFailing
     interval: 1m
     input_series:

@@ -76,6 +76,9 @@ public final class ClusterMetrics implements MeterBinder {
         Gauge.builder("raftify.apply.utilization", node, RaftNode::applyUtilization)
                 .description("The share of the last ten seconds in which this member has applied entries")
                 .register(registry);
+        Gauge.builder("raftify.apply.blocked", node, RaftNode::applyBlocked)
+                .description("The share of the last ten seconds in which entries have waited for queries and captures")
+                .register(registry);
         Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);

@@ -524,6 +524,12 @@ final class Member implements RaftNode {
     }
 
     @Override
+    public double applyBlocked() {
+        RunningMember member = runs.running();
+        return member == null ? 0 : member.applyBlocked();
+    }
+
+    @Override
     public int pendingProposals() {
         RunningMember member = runs.running();
         return member == null ? 0 : member.calls().inFlight();

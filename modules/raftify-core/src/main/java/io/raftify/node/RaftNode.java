@@ -455,6 +455,16 @@ public interface RaftNode extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * The share of the last ten seconds in which entries have waited for queries and captures that held the state, from 0 to 1. The member has
+     * reached its capacity when this and {@link #applyUtilization()} add up to 1. Callable in every state.
+     *
+     * @since 0.1.0
+     */
+    default double applyBlocked() {
+        return 0;
+    }
+
     /** The proposals in flight on this member, including those that followers forwarded to it. Callable in every state. */
     default int pendingProposals() {
         return 0;

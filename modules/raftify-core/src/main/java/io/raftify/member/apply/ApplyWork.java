@@ -4,6 +4,7 @@ import io.raftify.member.wire.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Measures the time that commands take on the apply thread. Thread-safe. */
@@ -27,9 +28,10 @@ public final class ApplyWork {
         void applied(Sample sample);
     }
 
-    private record Reading(long at, long totalNanos) {}
+    private record Reading(long at, long totalNanos, long blockedNanos) {}
 
     private final AtomicLong totalNanos = new AtomicLong();
+    private final AtomicLong blockedNanos = new AtomicLong();
     private final AtomicLong deliveryNanos = new AtomicLong();
     private final Deque<Reading> readings = new ArrayDeque<>();
     private volatile Listener listener = sample -> {};
@@ -44,6 +46,7 @@ public final class ApplyWork {
         long waited = Math.min(waitedNanos, elapsedNanos);
         long work = elapsedNanos - waited + deliveryNanos.getAndSet(0);
         totalNanos.addAndGet(work);
+        blockedNanos.addAndGet(waited);
         listener.applied(new Sample(entry, ran, work, waited));
     }
 
@@ -62,17 +65,26 @@ public final class ApplyWork {
         if (readings.size() == READINGS) {
             readings.removeFirst();
         }
-        readings.addLast(new Reading(now, totalNanos.get()));
+        readings.addLast(new Reading(now, totalNanos.get(), blockedNanos.get()));
     }
 
     /** See {@link io.raftify.node.RaftNode#applyUtilization}. */
-    public synchronized double utilization() {
+    public double utilization() {
+        return shareOf(Reading::totalNanos);
+    }
+
+    /** See {@link io.raftify.node.RaftNode#applyBlocked}. */
+    public double blocked() {
+        return shareOf(Reading::blockedNanos);
+    }
+
+    private synchronized double shareOf(ToLongFunction<Reading> nanos) {
         if (readings.size() < 2) {
             return 0;
         }
         Reading first = readings.getFirst();
         Reading last = readings.getLast();
-        // A long command counts when it ends, so it can exceed the period.
-        return Math.min(1, (double) (last.totalNanos() - first.totalNanos()) / (last.at() - first.at()));
+        // A long command or wait counts when it ends, so it can exceed the period.
+        return Math.min(1, (double) (nanos.applyAsLong(last) - nanos.applyAsLong(first)) / (last.at() - first.at()));
     }
 }

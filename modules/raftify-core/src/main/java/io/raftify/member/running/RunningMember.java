@@ -393,6 +393,10 @@ public final class RunningMember implements Replica, PeerRules {
         return applier.work().utilization();
     }
 
+    public double applyBlocked() {
+        return applier.work().blocked();
+    }
+
     public Map<String, String> stalledMembers() {
         return progress.stalledMembers();
     }
