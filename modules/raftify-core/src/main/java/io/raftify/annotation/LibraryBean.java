@@ -14,6 +14,7 @@ import java.lang.annotation.Target;
  *   <li>Its first use waits until a majority has all of its commands. Afterwards, a member that is down holds none of them back.
  *   <li>Commands of other beans cannot call it, and its commands can neither call other beans nor schedule tasks. So adding, upgrading or
  *       retiring it never changes what the application's commands do.
+ *   <li>An overloaded leader never refuses its commands as too late. They wait for their turn, and run even if their callers have left.
  * </ul>
  *
  * <p>Remote clients cannot call the bean. The application's atomic commands do not copy it, and
