@@ -62,9 +62,9 @@ class WrongEstimateTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1000", "3, 600"})
-    void slowRowsDoNotGetAnImportRefused(int slowRows, long millis) {
-        load.atRate(5, 25, () -> leader.call("b", "order", MILLI, TIMEOUT));
+    @CsvSource({"b, 1, 1000", "b, 3, 600", "a, 1, 1000", "a, 3, 600"})
+    void slowRowsDoNotGetAnImportRefused(String customer, int slowRows, long millis) {
+        load.atRate(5, 25, () -> leader.call(customer, "order", MILLI, TIMEOUT));
 
         List<Call> rows = load.batch(
                 "a",
