@@ -216,11 +216,21 @@ final class OverloadRule {
             // Nothing is measured during an outage. A command whose caller has left is late by any estimate.
             return ticket.refusable && now - ticket.deadline > 0;
         }
-        boolean expires = mayRefuse(ticket) && isAlmostOver(ticket.arrivedAt, ticket.deadline, now);
+        boolean expires = mayRefuse(ticket)
+                && (isAlmostOver(ticket.arrivedAt, ticket.deadline, now) || isDoubtConfirmed(ticket, now));
         if (expires) {
             refused(ticket, now);
         }
         return expires;
+    }
+
+    /** On a busy machine, a refusal at the last moment comes too late. So a doubtful command does not wait out its last second in vain. */
+    private boolean isDoubtConfirmed(Ticket ticket, long now) {
+        return ticket.doubtful
+                && ticket.deadline - now < SECOND
+                && !inLog.isEmpty()
+                && seemsLate(ticket, Ahead.IN_LOG, now)
+                && isConfirmedLate(ticket, Ahead.IN_LOG, now);
     }
 
     /** Whether a call has just enough time left for a refusal. */

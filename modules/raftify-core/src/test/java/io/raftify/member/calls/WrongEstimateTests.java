@@ -102,5 +102,8 @@ class WrongEstimateTests {
         leader.run(5 * SECOND);
         assertThat(leader.call("a", "flood", 10 * MILLI, 2 * SECOND).refused()).isTrue();
         assertThat(early.refused()).isTrue();
+        assertThat(early.deadline - early.endedAt)
+                .as("the time for its refusal")
+                .isGreaterThan(SECOND / 2);
     }
 }
