@@ -92,6 +92,10 @@ class ClientCallsTests {
 
     @Nested
     @OnClient
+    class InTransactions extends CallsInTransactionsTests {}
+
+    @Nested
+    @OnClient
     class Exceptions extends BusinessExceptionsTests {
 
         @Test

@@ -7,13 +7,19 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.timers.TimerTable;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /** Rejects calls that would bypass a timer or cross the boundary of a {@link LibraryBean}. */
 public final class CallRules {
 
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            CallRules.class.getClassLoader());
+
     private final TaskHandlers tasks;
     private final AfterApply afterApply;
+    private final @Nullable CallerTransactions transactions = HAS_TRANSACTIONS ? new CallerTransactions() : null;
 
     public CallRules(TaskHandlers tasks, AfterApply afterApply) {
         this.tasks = tasks;
@@ -32,7 +38,9 @@ public final class CallRules {
                             + " is a @ReplicatedTimer, which only runs when it is due. Schedule it in a command with CommandContext.schedule.");
         }
         afterApply.beforeProposal(command);
-        tasks.transactions().beforeProposal(command);
+        if (transactions != null) {
+            transactions.beforeProposal(command);
+        }
     }
 
     /** Checks a call of a command or query on the target from inside a command. */

@@ -56,7 +56,6 @@ public final class TaskHandlers {
     private final Map<String, Effect> effects = new HashMap<>();
     private final Map<String, Schedule> schedules = new TreeMap<>();
     private final Map<String, Long> maxPending = new HashMap<>();
-    private final EffectTransactions transactions = new EffectTransactions();
     private final TimerTable table;
     private final TaskLimits limits;
 
@@ -98,7 +97,6 @@ public final class TaskHandlers {
             TaskAttributes attributes = new TaskAttributes(bean, method, declared, beanFactory::resolveEmbeddedValue);
             checkEffect(bean, method, attributes.isRecurring());
             addAttributes(declared.value(), attributes);
-            transactions.add(declared.value(), bean.type(), method);
             Effect other = effects.put(declared.value(), resolve(bean, method, declared, attributes, beanFactory));
             if (other != null) {
                 throw nameTaken(bean, method, declared.value(), other.owner().name());
@@ -291,10 +289,6 @@ public final class TaskHandlers {
     /** The schedules that this version declares, by task. */
     Map<String, Schedule> schedules() {
         return schedules;
-    }
-
-    public EffectTransactions transactions() {
-        return transactions;
     }
 
     public TaskLimits limits() {

@@ -18,10 +18,9 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.Script;
+import io.raftify.replication.Transactions;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.IOException;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,6 +52,7 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.transaction.annotation.Transactional;
 
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
@@ -378,9 +378,6 @@ class EffectsTests {
         });
     }
 
-    @Retention(RetentionPolicy.RUNTIME)
-    @interface Transactional {}
-
     static class Sender {
         private final Script script;
 
@@ -402,13 +399,13 @@ class EffectsTests {
 
     @Test
     void transactionalEffectThatCallsACommandIsReportedOnce(CapturedOutput output) {
-        context(Script.class, Sender.class).run(context -> {
+        context(Script.class, Sender.class, Transactions.class).run(context -> {
             schedule(context, "inTransaction", "a", "b");
             schedule(context, "afterCommit", "c");
             awaitNonePending(context);
             assertThat(output.getAll())
-                    .containsOnlyOnce("The @Transactional effect")
-                    .contains("'inTransaction' calls the command 'script.add'");
+                    .containsOnlyOnce("was called inside the database transaction")
+                    .containsPattern("command 'script.add' .*Sender.inTransaction, before its commit");
         });
     }
 
