@@ -17,6 +17,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.raftify.autoconfigure.RaftResponses;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 
 @ArchTag("extended")
@@ -119,6 +120,8 @@ class WallsTests {
             .areNotAnnotatedWith(AutoConfiguration.class)
             .and()
             .areNotAnnotations()
+            .and()
+            .doNotBelongToAnyOf(RaftResponses.class)
             .should()
             .notBePublic();
 

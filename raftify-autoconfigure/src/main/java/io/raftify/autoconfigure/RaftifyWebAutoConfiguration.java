@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.autoconfigure.web.ErrorProperties.IncludeAttribute;
 import org.springframework.boot.autoconfigure.web.WebProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.ProblemDetail;
 
@@ -21,5 +22,10 @@ public final class RaftifyWebAutoConfiguration {
     @Bean
     CallProblems raftifyCallProblems(WebProperties properties) {
         return new CallProblems(properties.getError().getIncludeMessage() == IncludeAttribute.ALWAYS);
+    }
+
+    @Bean
+    CatchAllHandlerCheck raftifyCatchAllHandlerCheck(ApplicationContext context) {
+        return new CatchAllHandlerCheck(context);
     }
 }

@@ -39,6 +39,7 @@ class DocumentedSnippetsTests {
 
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/io/raftify/docs"),
+            Path.of("src/test/java/io/raftify/autoconfigure"),
             Path.of("../tests/raftify-system-tests/src/test/java/io/raftify/docs"),
             Path.of("../tests/raftify-compatibility/src/test/stacks"),
             Path.of("../raftify-cli/src/test/java"),
