@@ -30,6 +30,24 @@ final class TimerActions {
     /** No row has a longer key. Bounds what a request can put into the audit trail. */
     private static final int MAX_KEY_LENGTH = 256;
 
+    /** The rows to which a request applies. The names are part of the audit trail. */
+    private enum Rows {
+        TIMER,
+        DEAD_LETTERS,
+        FAILED_EFFECTS;
+
+        /** Null unless the request selects exactly one kind. */
+        static @Nullable Rows selectedBy(@Nullable String key, boolean allDead, boolean allFailed) {
+            if (key != null) {
+                return allDead || allFailed ? null : TIMER;
+            }
+            if (allDead == allFailed) {
+                return null;
+            }
+            return allDead ? DEAD_LETTERS : FAILED_EFFECTS;
+        }
+    }
+
     private final PendingTimers timers;
     private final RaftNode node;
     private final ApplicationEventPublisher events;
@@ -53,7 +71,8 @@ final class TimerActions {
             String action,
             @Nullable String task,
             @Nullable String key,
-            boolean allDead) {
+            boolean allDead,
+            boolean allFailed) {
         if (compatibility.isPreview3()) {
             return problem(
                     409,
@@ -63,10 +82,14 @@ final class TimerActions {
         if (!enabled) {
             return problem(404, "Nothing was changed: the endpoint is read-only. Set " + ACCESS + "=unrestricted.");
         }
-        if (!List.of("retry", "cancel").contains(action) || task == null || allDead == (key != null)) {
+        Rows rows = Rows.selectedBy(key, allDead, allFailed);
+        boolean retry = action.equals("retry");
+        boolean cancel = action.equals("cancel") && rows != Rows.FAILED_EFFECTS;
+        if (!(retry || cancel) || task == null || rows == null) {
             return problem(
                     400,
-                    "The request is invalid. Post a 'task', and either a 'key' or 'allDead': true, to rafttimers/retry or rafttimers/cancel.");
+                    "The request is invalid. Post a 'task', and either a 'key' or 'allDead': true, to rafttimers/retry or rafttimers/cancel."
+                            + " A retry can have 'allFailed': true instead.");
         }
         if (key != null && key.length() > MAX_KEY_LENGTH) {
             return problem(400, "The key is too long to belong to a timer or effect. Post a listed key.");
@@ -78,21 +101,20 @@ final class TimerActions {
         }
         String operator = principal == null ? "anonymous" : principal.getName();
         Map<String, Object> audit = new TreeMap<>(Map.of("task", task));
-        audit.put("action", action.toUpperCase(Locale.ROOT) + (key == null ? "_DEAD_LETTERS" : "_TIMER"));
+        audit.put("action", action.toUpperCase(Locale.ROOT) + "_" + rows);
         if (key != null) {
             audit.put("key", key);
         }
-        boolean retry = action.equals("retry");
         WebEndpointResponse<Object> response;
         try {
-            long changed = change(retry, task, key);
+            long changed = change(retry, task, rows, key);
             audit.put("changed", changed);
             if (changed > 0) {
                 log.warn(
                         "Operator {} {} {} of the task '{}'",
                         printable(operator),
                         retry ? "retried" : "cancelled",
-                        key == null ? changed + " dead letters" : "the key '" + printable(key) + "'",
+                        describe(rows, key, changed),
                         task);
             }
             response = changed > 0 || key == null
@@ -106,11 +128,21 @@ final class TimerActions {
         return response;
     }
 
-    private long change(boolean retry, String task, @Nullable String key) {
-        if (key == null) {
-            return retry ? timers.retryDeadLetters(task) : timers.cancelDeadLetters(task);
+    private long change(boolean retry, String task, Rows rows, @Nullable String key) {
+        if (key != null) {
+            return (retry ? timers.retry(task, key) : timers.cancel(task, key)) ? 1 : 0;
         }
-        return (retry ? timers.retry(task, key) : timers.cancel(task, key)) ? 1 : 0;
+        if (rows == Rows.FAILED_EFFECTS) {
+            return timers.retryFailed(task);
+        }
+        return retry ? timers.retryDeadLetters(task) : timers.cancelDeadLetters(task);
+    }
+
+    private static String describe(Rows rows, @Nullable String key, long changed) {
+        if (key != null) {
+            return "the key '" + printable(key) + "'";
+        }
+        return changed + (rows == Rows.FAILED_EFFECTS ? " failed effects" : " dead letters");
     }
 
     private static WebEndpointResponse<Object> notFound(boolean retry, String task) {
@@ -121,7 +153,7 @@ final class TimerActions {
                         + " with this key. List the timers again.");
     }
 
-    /** Any other rejection is no proof that nothing changed: many dead letters take several commands. */
+    /** Any other rejection is no proof that nothing changed: many rows take several commands. */
     private WebEndpointResponse<Object> failed(RaftException failure) {
         return failure instanceof ProposalRejectedException && !FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())
                 ? problem(409, String.valueOf(failure.getMessage()))

@@ -160,17 +160,24 @@ final class TimersEndpoint {
                 rows.stream().map(row -> RowDescriptor.of(row, masked)).toList());
     }
 
-    /** The action {@code retry} or {@code cancel}, for one key or for all dead letters of the task. */
+    /** The action {@code retry} or {@code cancel}, for one key or for all dead letters of the task, or a retry of all its failed effects. */
     @WriteOperation
     public WebEndpointResponse<Object> act(
             SecurityContext caller,
             @Selector String action,
             @Nullable String task,
             @Nullable String key,
-            @Nullable Boolean allDead) {
+            @Nullable Boolean allDead,
+            @Nullable Boolean allFailed) {
         String rejection = operators.rejection(caller);
         return rejection != null
                 ? problem(403, rejection)
-                : actions.perform(caller.getPrincipal(), action, task, key, Boolean.TRUE.equals(allDead));
+                : actions.perform(
+                        caller.getPrincipal(),
+                        action,
+                        task,
+                        key,
+                        Boolean.TRUE.equals(allDead),
+                        Boolean.TRUE.equals(allFailed));
     }
 }

@@ -1,7 +1,9 @@
 package io.raftify.cli;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -15,10 +17,22 @@ abstract class TimerChange extends Subcommand {
 
     @Command(
             name = "retry",
-            description = "Runs a failed effect or a dead letter again, or all dead letters of a task.")
+            description = "Runs a failed effect or a dead letter again, or all of either kind in a task.")
     static final class RetryRows extends TimerChange {
+
+        @Option(
+                names = "--all-failed",
+                description =
+                        "All effects of the task that wait for a retry, instead of one key. Excludes dead letters.")
+        private boolean allFailed;
+
         RetryRows() {
             super("retry", "Retried");
+        }
+
+        @Override
+        List<Group> groups() {
+            return List.of(deadLetters(), new Group("--all-failed", "allFailed", "failed effect", allFailed));
         }
     }
 
@@ -29,7 +43,20 @@ abstract class TimerChange extends Subcommand {
         CancelRows() {
             super("cancel", "Cancelled");
         }
+
+        @Override
+        List<Group> groups() {
+            return List.of(deadLetters());
+        }
     }
+
+    /**
+     * An option that selects many rows of a task.
+     *
+     * @param field its name in the request
+     * @param noun what one of its rows is called
+     */
+    record Group(String option, String field, String noun, boolean selected) {}
 
     @ParentCommand
     private @Nullable Timers listing;
@@ -51,6 +78,13 @@ abstract class TimerChange extends Subcommand {
         this.pastTense = pastTense;
     }
 
+    /** The alternatives to a key. */
+    abstract List<Group> groups();
+
+    final Group deadLetters() {
+        return new Group("--all-dead", "allDead", "dead letter", allDead);
+    }
+
     @Override
     final void run(Raftify cli) {
         if (Objects.requireNonNull(listing, "set by picocli").hasOptions()) {
@@ -59,15 +93,20 @@ abstract class TimerChange extends Subcommand {
                     "The options of the listing do not apply to '" + action + "'. Write its options after it.");
         }
         String key = keyOptions.value();
-        if (allDead == (key != null)) {
-            throw new Failure(
-                    CommandLine.ExitCode.USAGE,
-                    "Give either --key, or --all-dead to " + action + " all dead letters of the task.");
+        List<Group> selected = groups().stream().filter(Group::selected).toList();
+        if (selected.size() != (key == null ? 1 : 0)) {
+            String alternatives = groups().stream()
+                    .map(group -> ", or " + group.option() + " to " + action + " all " + group.noun() + "s of the task")
+                    .collect(Collectors.joining());
+            throw new Failure(CommandLine.ExitCode.USAGE, "Give either --key" + alternatives + ".");
         }
-        JsonNode answer = Timers.checkedEndpoint(cli, task, true)
-                .post(action, key == null ? Map.of("task", task, "allDead", true) : Map.of("task", task, "key", key));
+        Map<String, Object> request = key != null
+                ? Map.of("task", task, "key", key)
+                : Map.of("task", task, selected.get(0).field(), true);
+        JsonNode answer = Timers.checkedEndpoint(cli, task, true).post(action, request);
         long changed = answer.path("changed").asLong();
-        String subject = key != null ? "the key" : changed + (changed == 1 ? " dead letter" : " dead letters");
+        String subject =
+                key != null ? "the key" : changed + " " + selected.get(0).noun() + (changed == 1 ? "" : "s");
         cli.print(answer, () -> cli.out().println(pastTense + " " + subject + " of the task '" + task + "'."));
     }
 }

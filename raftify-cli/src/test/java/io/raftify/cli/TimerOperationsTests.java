@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftify.annotation.Attempt;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
@@ -157,6 +158,42 @@ class TimerOperationsTests {
         }
     }
 
+    /** A second attempt blocks, so that the rows stay as their first failure has left them. */
+    static class Database {
+        final Semaphore returned = new Semaphore(0);
+
+        @LeaderEffect(value = "write", timeout = "5m")
+        void write(String key, Attempt attempt) throws IOException, InterruptedException {
+            if (attempt.number() == 1) {
+                throw new IOException("connection refused");
+            }
+            returned.acquire();
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void operatorRetriesAllFailedEffectsOfATask() {
+        try (WebMember member = start(List.of(Database.class), WRITABLE)) {
+            schedule(member, "send", "dead", Duration.ZERO);
+            schedule(member, "write", "a", Duration.ZERO);
+            schedule(member, "write", "b", Duration.ZERO);
+            awaitDeadLetters(member, 1);
+            EVENTUALLY.until(() -> timers(member).earliest("write", 2).stream().allMatch(row -> row.failures() == 1));
+
+            assertThat(member.succeeds("timers", "retry", "--task=write", "--all-failed")
+                            .out())
+                    .contains("Retried 2 failed effects of the task 'write'.");
+            assertThat(member.succeeds("timers", "retry", "--task=send", "--all-failed")
+                            .out())
+                    .contains("Retried 0 failed effects");
+
+            member.context().getBean(Database.class).returned.release(2);
+            EVENTUALLY.until(() -> timers(member).size() == 0);
+            assertThat(timers(member).details("send").deadLetters()).isOne();
+        }
+    }
+
     @Test
     @Tag("slow")
     void invalidRequestsChangeNothing() throws Exception {
@@ -168,6 +205,10 @@ class TimerOperationsTests {
                     "cancel --task send",
                     "cancel --all-dead",
                     "cancel --task send --key a --all-dead",
+                    "cancel --task send --all-failed",
+                    "retry --task send",
+                    "retry --task send --key a --all-failed",
+                    "retry --task send --all-dead --all-failed",
                     "cancel --task send --key a --key b",
                     "cancel --task send --key a --key-json \"a\"",
                     "cancel --task send --key-json a",
@@ -187,10 +228,17 @@ class TimerOperationsTests {
                     "{'task':'send','allDead':false}",
                     "{'task':'send','allDead':'perhaps'}",
                     "{'task':'send','key':'a','allDead':true}",
+                    "{'task':'send','allFailed':true}",
                     "{'task':'send','key':['a']}",
                     "{'task':'other','allDead':true}",
                     "{'task':'send','key':'" + "a".repeat(5_000) + "'}")) {
                 assertThat(post(member, "cancel", body).statusCode()).as(body).isEqualTo(400);
+            }
+            for (String body : List.of(
+                    "{'task':'send','allFailed':false}",
+                    "{'task':'send','allFailed':true,'key':'a'}",
+                    "{'task':'send','allFailed':true,'allDead':true}")) {
+                assertThat(post(member, "retry", body).statusCode()).as(body).isEqualTo(400);
             }
             assertThat(post(member, "purge", "{'task':'send','allDead':true}").statusCode())
                     .isEqualTo(400);

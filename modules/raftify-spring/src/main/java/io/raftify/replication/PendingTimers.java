@@ -232,7 +232,7 @@ public final class PendingTimers {
 
     /**
      * Runs an effect that has failed again without its backoff. A dead letter keeps its id, joins the end of the queue and gets all its
-     * attempts back. This and the next three methods are commands, and throw a {@link RaftException} like any other, or below format level 3.
+     * attempts back. This and the next four methods are commands, and throw a {@link RaftException} like any other, or below format level 3.
      *
      * @return false if the key has no effect that has failed
      * @throws IllegalArgumentException if the task has no handler
@@ -250,6 +250,17 @@ public final class PendingTimers {
      */
     public boolean cancel(String task, String key) {
         return operations(task).decide(task, key, false);
+    }
+
+    /**
+     * Runs all effects of a task that wait for a retry without their backoff, and returns their number. An effect that fails again
+     * continues with its next backoff. Dead letters are left alone, except one that uses up its attempts during this call.
+     *
+     * @since 0.1.0
+     */
+    public long retryFailed(String task) {
+        TaskOperations operations = operations(task);
+        return fromTables(() -> operations.retryFailed(task));
     }
 
     /**

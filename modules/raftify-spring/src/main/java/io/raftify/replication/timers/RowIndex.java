@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Some rows of one task, sorted by a time and their sequence. The table is replicated state. The cursor, which separates the rows that
@@ -79,6 +80,20 @@ final class RowIndex {
             after = page.get(page.size() - 1).getKey();
         }
         return found;
+    }
+
+    /** The place of the last row; null if there is none. */
+    @Nullable Place last() {
+        List<Map.Entry<byte[], byte[]>> page = table.get().scan(null, true, true, 1);
+        return page.isEmpty() ? null : Place.of(page.get(0).getKey());
+    }
+
+    /** Some of the first rows after a place, or from the start for null, up to and including another; none only if there is none. */
+    List<Map.Entry<Place, TimerRow>> between(@Nullable Place after, Place last, int limit) {
+        return table.get().scan(after == null ? null : after.toBytes(), false, false, limit).stream()
+                .map(entry -> Map.entry(Place.of(entry.getKey()), rows.apply(entry.getValue())))
+                .takeWhile(entry -> entry.getKey().compareTo(last) <= 0)
+                .toList();
     }
 
     /** No row that can be taken is earlier than the result. The result is after {@code now} unless such a row is ready. */

@@ -6,14 +6,23 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.support.Waiting;
+import io.raftify.replication.timers.RowIndex.Place;
 import io.raftify.replication.wire.TaskChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** An operator's decisions on rows. They are commands, so any member can take them. Thread-safe. */
 public final class TaskOperations {
+
+    /** The bounds of one entry that retries failed effects. Long keys reach the second bound first. */
+    private static final int RETRIES_PER_ENTRY = 250;
+
+    private static final int RETRY_BYTES_PER_ENTRY = 16 * 1024;
 
     private final RaftNode node;
     private final TimerTable table;
@@ -31,8 +40,49 @@ public final class TaskOperations {
     public boolean decide(String task, String key, boolean retry) {
         catchUp();
         TimerRow row = table.get(task, key);
-        return row != null
-                && propose(row.change().setDecide(TaskChange.Decide.newBuilder().setRetry(retry))) > 0;
+        return row != null && propose(List.of(decision(row, retry))) > 0;
+    }
+
+    private static TaskChange decision(TimerRow row, boolean retry) {
+        return row.change()
+                .setDecide(TaskChange.Decide.newBuilder().setRetry(retry))
+                .build();
+    }
+
+    /**
+     * Ends the backoff of the task's failed effects, and returns their number. A retried row stays among the failed ones, so a cursor
+     * passes each row once. The end is fixed first, because new effects may keep failing.
+     */
+    public long retryFailed(String task) {
+        catchUp();
+        Place last = table.lastFailed(task);
+        if (last == null) {
+            return 0;
+        }
+        long total = 0;
+        List<Map.Entry<Place, TaskChange>> batch = nextRetries(task, null, last);
+        while (!batch.isEmpty()) {
+            total += propose(batch.stream().map(Map.Entry::getValue).toList());
+            batch = nextRetries(task, batch.get(batch.size() - 1).getKey(), last);
+        }
+        return total;
+    }
+
+    /** The changes of the next entry, each with the place of its row. */
+    private List<Map.Entry<Place, TaskChange>> nextRetries(String task, @Nullable Place after, Place last) {
+        List<Map.Entry<Place, TimerRow>> rows =
+                table.read(task, queue -> queue.failedBetween(after, last, RETRIES_PER_ENTRY), List.of());
+        List<Map.Entry<Place, TaskChange>> batch = new ArrayList<>();
+        int bytes = 0;
+        for (Map.Entry<Place, TimerRow> row : rows) {
+            TaskChange retry = decision(row.getValue(), true);
+            batch.add(Map.entry(row.getKey(), retry));
+            bytes += retry.getSerializedSize();
+            if (bytes >= RETRY_BYTES_PER_ENTRY) {
+                break;
+            }
+        }
+        return batch;
     }
 
     /** Retries or cancels the dead letters that the task has now, and returns their number. */
@@ -45,7 +95,8 @@ public final class TaskOperations {
         long total = 0;
         boolean more = table.deadLetterCount(task) > 0;
         while (more) {
-            long changed = propose(TaskChange.newBuilder().setTask(task).setDecide(decision));
+            long changed = propose(List.of(
+                    TaskChange.newBuilder().setTask(task).setDecide(decision).build()));
             total += changed;
             more = changed == ChangeRules.DEAD_LETTERS_PER_CHANGE;
         }
@@ -64,13 +115,13 @@ public final class TaskOperations {
                 "Nothing was changed: retrying and cancelling by an operator need format level 3. Run 'raftify upgrade'.");
     }
 
-    private long propose(TaskChange.Builder change) {
+    private long propose(List<TaskChange> changes) {
         if (!FormatFeature.TIMERS_ON_DISK.isOn(node.formatLevel())) {
             throw needsUpgrade();
         }
 
         Object changed = Waiting.await(
-                proposer.get().propose(TaskHandlers.UPDATE, RowUpdates.arguments(List.of(change.build()))),
+                proposer.get().propose(TaskHandlers.UPDATE, RowUpdates.arguments(changes)),
                 timeout,
                 OutcomeUnknownException::new);
         return (Long) Objects.requireNonNull(changed);

@@ -151,6 +151,17 @@ final class TaskQueue {
         return dead.first(limit);
     }
 
+    /** The end of the rows that wait for a retry; null if there is none. */
+    RowIndex.@Nullable Place lastFailed() {
+        return failed.last();
+    }
+
+    /** Rows that wait for a retry; see {@link RowIndex#between}. A retry does not change their places. */
+    List<Map.Entry<RowIndex.Place, TimerRow>> failedBetween(
+            RowIndex.@Nullable Place after, RowIndex.Place last, int limit) {
+        return failed.between(after, last, limit);
+    }
+
     /** Whether the row must get a new position before it runs in order, because an earlier run may have had a greater one. */
     boolean needsRenumbering(TimerRow row) {
         return row.state().getOvertaken() || row.position() < renumbered;

@@ -160,6 +160,12 @@ public final class TimerTable implements StreamedPart {
         return first.isEmpty() ? null : first.get(0);
     }
 
+    /** See {@link TaskQueue#lastFailed}. */
+    synchronized RowIndex.@Nullable Place lastFailed(String task) {
+        TaskQueue queue = queues.get(task);
+        return queue == null ? null : queue.lastFailed();
+    }
+
     /** The first pending rows, or the first dead letters, of one task or, for null, of all. */
     public synchronized List<TimerRow> first(@Nullable String task, boolean dead, int limit) {
         return queues.entrySet().stream()

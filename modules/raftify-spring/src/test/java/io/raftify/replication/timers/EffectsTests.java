@@ -12,6 +12,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.node.CommittedCommand;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
@@ -567,6 +568,59 @@ class EffectsTests {
                 },
                 "attempts=1",
                 "concurrency=250");
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 240})
+    void allFailedEffectsAreRetriedOnceInBoundedEntries(int keyPadding) {
+        int count = 600;
+        // A second attempt blocks, so the rows stay as their first failure has left them.
+        receiver = (key, attempt) -> {
+            if (key.equals("dead") || attempt.number() == 1) {
+                failAlways(key, attempt);
+            }
+            mayReturn.acquire();
+        };
+        atLevel(
+                3,
+                context -> {
+                    PendingTimers timers = timers(context);
+                    assertThat(timers.retryFailed("send")).isZero();
+                    schedule(context, "send", "dead");
+                    eventually(() ->
+                            assertThat(timers.details("send").deadLetters()).isOne());
+                    schedule(
+                            context,
+                            "send",
+                            Stream.of(keys(count))
+                                    .map(key -> key + "x".repeat(keyPadding))
+                                    .toArray(String[]::new));
+                    Script.run(context, command -> command.schedule("send", "later", HOUR));
+                    eventually(() -> assertThat(timers.earliest("send", count)).allMatch(row -> row.failures() == 1));
+                    SingleMemberNode node = context.getBean(SingleMemberNode.class);
+                    int entriesBefore = node.entries().size();
+
+                    assertThat(timers.retryFailed("send")).isEqualTo(count);
+
+                    List<CommittedCommand> log = node.committed();
+                    List<Instant> timesOfRetries = log.subList(entriesBefore, log.size()).stream()
+                            .map(entry -> Instant.ofEpochMilli(entry.time()))
+                            .toList();
+                    assertThat(timesOfRetries).hasSizeBetween(3, 25);
+                    assertThat(node.entries().subList(entriesBefore, log.size()))
+                            .allMatch(entry -> entry.length < 32 * 1024);
+                    assertThat(timers.pending("send", count))
+                            .allMatch(row -> timesOfRetries.contains(row.nextAttempt()));
+                    mayReturn.release(count);
+                    eventually(() -> assertThat(timers.earliest("send", count))
+                            .map(PendingTimers.Row::key)
+                            .containsExactly("later"));
+                    assertThat(calls).hasSize(2 * (count + 1));
+                    assertThat(timers.details("send").deadLetters()).isOne();
+                },
+                "attempts=2",
+                "concurrency=100");
     }
 
     static class Mailer {
