@@ -192,6 +192,7 @@ final class EffectLane {
             if (thrown == null && !afterInterrupt) {
                 failuresInARow = 0;
                 context.counts().completed(task()).increment();
+                context.counts().streaks().succeeded(task());
                 recorded = context.updates().complete(row, slotsAreScarce());
                 if (effect.ordered() && context.table().isOnDisk()) {
                     // In the same entry, because one renumbered row makes all that wait behind it need a new position.
@@ -217,6 +218,7 @@ final class EffectLane {
 
         private CompletableFuture<?> fail(Throwable failure) {
             context.counts().failures(task()).increment();
+            context.counts().streaks().failed(task(), System.nanoTime());
             if (++failuresInARow >= OUTAGE_FAILURES) {
                 pausedUntil = System.nanoTime() + OUTAGE_PAUSE_NANOS;
             }

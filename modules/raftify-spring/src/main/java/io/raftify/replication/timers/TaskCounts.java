@@ -11,6 +11,7 @@ public final class TaskCounts {
     private final Map<String, LongAdder> completed = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> stuck = new ConcurrentHashMap<>();
+    private final FailureStreaks streaks = new FailureStreaks();
 
     public LongAdder completed(String task) {
         return completed.computeIfAbsent(task, name -> new LongAdder());
@@ -23,5 +24,9 @@ public final class TaskCounts {
     /** The attempts that have exceeded their timeout and are still running. */
     public AtomicInteger stuck(String task) {
         return stuck.computeIfAbsent(task, name -> new AtomicInteger());
+    }
+
+    FailureStreaks streaks() {
+        return streaks;
     }
 }

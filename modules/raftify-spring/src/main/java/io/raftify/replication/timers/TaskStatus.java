@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import io.raftify.node.RaftNode;
 import io.raftify.replication.wire.Schedule;
 import io.raftify.replication.wire.Series;
 import java.time.Instant;
@@ -22,13 +23,15 @@ public final class TaskStatus {
     /** The share of the heap table, in percent, from which a warning names the upgrade. */
     private static final int NEARLY_FULL = 80;
 
+    private final RaftNode node;
     private final TaskHandlers tasks;
     private final TimerTable table;
     private final TaskCounts counts;
     private final SeriesPlan plan;
     private final long startedAt = System.nanoTime();
 
-    TaskStatus(TaskHandlers tasks, TaskCounts counts, SeriesPlan plan) {
+    TaskStatus(RaftNode node, TaskHandlers tasks, TaskCounts counts, SeriesPlan plan) {
+        this.node = node;
         this.tasks = tasks;
         this.table = tasks.table();
         this.counts = counts;
@@ -88,6 +91,17 @@ public final class TaskStatus {
                 "deadLetters", () -> forEachTask(this::deadLetters),
                 "taskFull", () -> join(Stream.of(forEachTask(this::full), heapNearlyFull())),
                 "taskNotInEffect", () -> forEachTask(this::notInEffect));
+    }
+
+    /**
+     * The notice for effects that only fail. It is no warning, because the alerts on overdue effects already cover an outage. The runner
+     * ends a streak only in its next pass, which can be late, so the conditions are checked here too.
+     */
+    @Nullable String failingEffects(long nanoTime) {
+        return forEachTask(task -> {
+            String notice = counts.streaks().notice(task, nanoTime);
+            return notice != null && table.pending(task) > 0 && node.status().leading() ? notice : null;
+        });
     }
 
     /** Logs the declarations that the cluster's format level does not support. */

@@ -79,9 +79,10 @@ public final class TimerLifecycle
         }
         PeerTasks peers = new PeerTasks(node, tasks.schedules());
         SeriesPlan plan = new SeriesPlan(node, tasks, peers, runtime.isBegun());
-        TaskStatus status = new TaskStatus(tasks, counts, plan);
+        TaskStatus status = new TaskStatus(node, tasks, counts, plan);
         peers.announce(List.of());
         status.warnings().forEach(node::addWarning);
+        node.addNotice("effectsFailing", () -> status.failingEffects(System.nanoTime()));
         parts = new Parts(node, peers, plan, status);
     }
 

@@ -51,6 +51,7 @@ final class TimerRunner implements AutoCloseable {
     private final TaskProposer proposer;
     private final PeerTasks peers;
     private final SeriesPlan plan;
+    private final FailureStreaks streaks;
     private final Duration drainTimeout;
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-timers", 1);
     private final EffectExecutor executor = new EffectExecutor(thread);
@@ -102,6 +103,7 @@ final class TimerRunner implements AutoCloseable {
         this.proposer = proposer;
         this.peers = peers;
         this.plan = plan;
+        this.streaks = counts.streaks();
         this.drainTimeout = drainTimeout;
         this.updates = new RowUpdates(table, proposer, thread);
         RunnerContext context = new RunnerContext(tasks, proposer, updates, counts, thread, this::readTime, this::wake);
@@ -214,11 +216,13 @@ final class TimerRunner implements AutoCloseable {
         NodeStatus status = node.status();
         announce(status.leading());
         if (!active || !status.leading() || gate.broken() != null) {
+            streaks.endAll();
             wakeBefore = Long.MIN_VALUE;
             // The listener can be late, or blocked by one of the application.
             return active || !announced.isEmpty() ? FOLLOWER_TICK_MILLIS : Long.MAX_VALUE;
         }
         if (status.term() != term) {
+            streaks.endAll();
             // A new leader first applies its predecessors' entries, or it would repeat effects that they have
             // completed.
             Waiting.await(node.readIndex(READ_TIMEOUT), READ_TIMEOUT, ReadUnavailableException::new);
@@ -228,6 +232,7 @@ final class TimerRunner implements AutoCloseable {
             touchedAt = 0;
             return 0;
         }
+        streaks.endIf(task -> table.pending(task) == 0);
         if (proposer.awaitsSwitch(term)) {
             return TICK_MILLIS;
         }
