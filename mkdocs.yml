@@ -55,6 +55,7 @@ nav:
       - Guarantees: guarantees.md
       - Getting started: getting-started.md
       - From a JPA application: from-jpa.md
+      - Beside a database: database.md
       - Kotlin: kotlin.md
   - Commands and queries:
       - Commands: commands.md

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.docs.outbox.Breakpoints.Step;
 import io.raftify.docs.outbox.ShopApplication.State;
 import io.raftify.member.FreePorts;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,7 +154,7 @@ class OutboxRecipesTests {
         List<String> expected = new ArrayList<>(events());
 
         killAll();
-        restore(backupWithPendingEffects, member.data());
+        member.restore(backupWithPendingEffects);
         member.start();
         patiently().untilAsserted(member::status);
         member.recover();
@@ -299,19 +296,6 @@ class OutboxRecipesTests {
         members.forEach(member -> member.process().kill());
         for (ShopProcess member : members) {
             member.process().awaitExit();
-        }
-    }
-
-    private static void restore(byte[] backup, Path data) throws IOException {
-        FileSystemUtils.deleteRecursively(data);
-        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (!entry.isDirectory()) {
-                    Path file = data.resolve(entry.getName());
-                    Files.createDirectories(file.getParent());
-                    Files.copy(zip, file);
-                }
-            }
         }
     }
 

@@ -78,7 +78,18 @@ final class Postgres {
     }
 
     String url() {
-        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=shop&password=" + password;
+        return urlOf("shop");
+    }
+
+    /** Creates a user who has only the rights of the role, and returns the URL for that user. */
+    String createUser(String user, String role) {
+        jdbc().sql("CREATE USER " + user + " PASSWORD '" + password + "' IN ROLE " + role)
+                .update();
+        return urlOf(user);
+    }
+
+    private String urlOf(String user) {
+        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=" + user + "&password=" + password;
     }
 
     JdbcClient jdbc() {

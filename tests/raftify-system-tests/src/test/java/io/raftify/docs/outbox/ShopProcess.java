@@ -5,16 +5,22 @@ import io.raftify.docs.outbox.ShopApplication.Status;
 import io.raftify.member.FreePorts;
 import io.raftify.testing.ChildProcess;
 import io.raftify.testing.Processes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClient;
 
-/** One member, as a process that runs {@link ShopApplication}. */
+/** One member, as a process that runs {@link ShopApplication} or {@link SaleApplication}. */
 final class ShopProcess {
 
     private final String id;
@@ -24,6 +30,10 @@ final class ShopProcess {
     private final ChildProcess process;
 
     ShopProcess(String id, Path data, Path log, List<String> settings) {
+        this(ShopApplication.class, id, data, log, settings);
+    }
+
+    ShopProcess(Class<?> application, String id, Path data, Path log, List<String> settings) {
         this.id = id;
         this.data = data;
         int port = FreePorts.one();
@@ -31,16 +41,16 @@ final class ShopProcess {
                 "--spring.config.name=none", // The sample's application.yml is on the class path.
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
-                "--management.endpoints.web.exposure.include=raft,raftbackup",
+                "--management.endpoints.web.exposure.include=raft,raftbackup,rafttimers",
                 "--management.endpoint.raft.access=unrestricted",
+                "--management.endpoint.rafttimers.access=unrestricted",
                 "--management.endpoint.raftbackup.access=read-only",
                 "--raftify.node-id=" + id,
                 "--raftify.data-dir=" + data,
                 "--raftify.snapshot.entries=500",
                 "--raftify.effects.drain-timeout=3s"));
         arguments.addAll(settings);
-        builder = Processes.quickJava(
-                List.of("-Xmx256m"), Processes.classPath(), ShopApplication.class.getName(), arguments);
+        builder = Processes.quickJava(List.of("-Xmx256m"), Processes.classPath(), application.getName(), arguments);
         process = new ChildProcess(log, Duration.ofMinutes(2));
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(Duration.ofSeconds(5));
@@ -51,8 +61,8 @@ final class ShopProcess {
                 .build();
     }
 
-    Path data() {
-        return data;
+    String id() {
+        return id;
     }
 
     ChildProcess process() {
@@ -71,6 +81,11 @@ final class ShopProcess {
         http.post().uri(path).retrieve().toBodilessEntity();
     }
 
+    <T> T post(String path, Map<String, ?> body, Class<T> type) {
+        return Objects.requireNonNull(
+                http.post().uri(path).body(body).retrieve().body(type));
+    }
+
     Status status() {
         return get("/status", Status.class);
     }
@@ -83,6 +98,20 @@ final class ShopProcess {
         return get("/actuator/raftbackup", byte[].class);
     }
 
+    /** Replaces the data directory. The process must have ended. */
+    void restore(byte[] backup) throws IOException {
+        FileSystemUtils.deleteRecursively(data);
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (!entry.isDirectory()) {
+                    Path file = data.resolve(entry.getName());
+                    Files.createDirectories(file.getParent());
+                    Files.copy(zip, file);
+                }
+            }
+        }
+    }
+
     void recover() {
         http.post()
                 .uri("/actuator/raft/recover")
@@ -91,7 +120,7 @@ final class ShopProcess {
                 .toBodilessEntity();
     }
 
-    private <T> T get(String path, Class<T> type) {
+    <T> T get(String path, Class<T> type) {
         return Objects.requireNonNull(http.get().uri(path).retrieve().body(type));
     }
 }
