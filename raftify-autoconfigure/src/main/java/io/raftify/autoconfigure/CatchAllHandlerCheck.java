@@ -2,16 +2,23 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.RaftException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.context.ApplicationContext;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.OrderUtils;
 import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.method.ControllerAdviceBean;
 
@@ -26,33 +33,56 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
     /** One of the exception types that a method handles. */
     private record Handler(Method method, Class<?> exception) {}
 
-    private final ApplicationContext context;
+    /** @param appliesToAll whether it advises every controller */
+    private record Advice(Class<?> type, int order, boolean appliesToAll) {}
 
-    CatchAllHandlerCheck(ApplicationContext context) {
-        this.context = context;
+    private final ConfigurableListableBeanFactory beans;
+
+    CatchAllHandlerCheck(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
     }
 
     /** Spring asks the controller first, and then each advice in its order. */
     @Override
     public void afterSingletonsInstantiated() {
-        for (String name : context.getBeanNamesForAnnotation(Controller.class)) {
-            Class<?> type = context.getType(name);
-            if (type != null && !handlesRaftExceptions(type)) {
+        List<String> names = Stream.of(
+                        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Object.class, true, false))
+                .filter(name -> !ScopedProxyUtils.isScopedTarget(name))
+                .toList();
+        for (String name : names) {
+            Class<?> type = beans.getType(name, false);
+            if (type != null
+                    && beans.findAnnotationOnBean(name, Controller.class, false) != null
+                    && !handlesRaftExceptions(type)) {
                 reportCatchAll(type);
             }
         }
-        for (ControllerAdviceBean advice : ControllerAdviceBean.findAnnotatedBeans(context)) {
-            Class<?> type = advice.getBeanType();
-            if (type == null) {
-                continue;
-            }
-            if (!handlesRaftExceptions(type)) {
-                reportCatchAll(type);
-            } else if (advice.isApplicableToBeanType(Object.class)) {
-                // This advice applies to every controller, so the later ones hide nothing.
+        for (Advice advice : adviceInOrder(names)) {
+            if (!handlesRaftExceptions(advice.type())) {
+                reportCatchAll(advice.type());
+            } else if (advice.appliesToAll()) {
+                // The later ones hide nothing.
                 return;
             }
         }
+    }
+
+    /** {@code ControllerAdviceBean.findAnnotatedBeans} would create lazy beans, because it asks each instance for its order. */
+    private List<Advice> adviceInOrder(List<String> names) {
+        List<Advice> found = new ArrayList<>();
+        for (String name : names) {
+            Class<?> type = beans.getType(name, false);
+            ControllerAdvice annotation = beans.findAnnotationOnBean(name, ControllerAdvice.class, false);
+            if (type != null && annotation != null) {
+                ControllerAdviceBean advice = new ControllerAdviceBean(name, beans, annotation);
+                int order = beans.containsSingleton(name)
+                        ? advice.getOrder()
+                        : OrderUtils.getOrder(type, Ordered.LOWEST_PRECEDENCE);
+                found.add(new Advice(type, order, advice.isApplicableToBeanType(Object.class)));
+            }
+        }
+        found.sort(Comparator.comparingInt(Advice::order));
+        return found;
     }
 
     private static boolean handlesRaftExceptions(Class<?> type) {

@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -7,7 +8,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.autoconfigure.web.ErrorProperties.IncludeAttribute;
 import org.springframework.boot.autoconfigure.web.WebProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.ProblemDetail;
 
@@ -25,7 +25,7 @@ public final class RaftifyWebAutoConfiguration {
     }
 
     @Bean
-    CatchAllHandlerCheck raftifyCatchAllHandlerCheck(ApplicationContext context) {
-        return new CatchAllHandlerCheck(context);
+    CatchAllHandlerCheck raftifyCatchAllHandlerCheck(ConfigurableListableBeanFactory beans) {
+        return new CatchAllHandlerCheck(beans);
     }
 }

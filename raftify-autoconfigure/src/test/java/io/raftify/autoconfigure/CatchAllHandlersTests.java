@@ -20,6 +20,8 @@ import org.springframework.boot.test.context.runner.ReactiveWebApplicationContex
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ProblemDetail;
@@ -101,6 +103,22 @@ class CatchAllHandlersTests {
     @RestControllerAdvice(assignableTypes = Wrapping.class)
     static class FirstForOneController extends Repaired {}
 
+    @RestControllerAdvice
+    static class FirstByInterface extends Repaired implements Ordered {
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+    }
+
+    @Lazy
+    @RestControllerAdvice
+    static class LazyCatchAll extends CatchAll {
+        LazyCatchAll() {
+            throw new IllegalStateException("The database is not reachable yet.");
+        }
+    }
+
     private static void onBoth(Class<?> advice, Consumer<WebTestClient> test) {
         Class<?>[] beans = {advice, Wrapping.class, CallProblemsTests.App.class};
         new WebApplicationContextRunner()
@@ -174,8 +192,16 @@ class CatchAllHandlersTests {
         start(Specific.class);
         start(WithSubtype.class);
         start(CatchAll.class, First.class);
+        start(CatchAll.class, FirstByInterface.class);
 
         assertThat(warnings(output)).isEmpty();
+    }
+
+    @Test
+    void lazyAdviceIsNamedWithoutBeingCreated(CapturedOutput output) {
+        start(LazyCatchAll.class);
+
+        assertThat(warnings(output)).singleElement().asString().contains("LazyCatchAll.anything");
     }
 
     @Test
