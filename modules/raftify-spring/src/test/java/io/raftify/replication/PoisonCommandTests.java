@@ -123,7 +123,7 @@ class PoisonCommandTests {
     void theStateOfACommandThatFailsThisMemberIsCondemnedBeforeTheNextQueryCanSeeIt() {
         context(Cabinet.class).run(context -> {
             ReplicatedBeans beans = context.getBean(ReplicatedBeans.class);
-            CommandApplication application = beans.parts().commandApplication(() -> 1, () -> false);
+            CommandApplication application = beans.parts().commandApplication(() -> 1, () -> false, () -> {});
             CommandReader.Prepared exhaust = beans.parts()
                     .commandReader()
                     .prepare(
