@@ -25,6 +25,9 @@ final class CallerSession {
     private long last;
     private boolean retired;
 
+    /** Whether it is retired only for its lead. The members then keep many outcomes, until a later entry of it says that they were answered. */
+    private boolean owesLastCall;
+
     CallerSession(CommandId.Session name) {
         this.name = name;
     }
@@ -41,17 +44,25 @@ final class CallerSession {
         long sequence = ++last;
         unanswered.add(sequence);
         long oldest = unanswered.iterator().next();
-        retired |= sequence - oldest >= LONGEST_LEAD;
+        if (!retired && sequence - oldest >= LONGEST_LEAD) {
+            retired = true;
+            owesLastCall = true;
+        }
         return new Begun(new CommandId(name, sequence), oldest);
     }
 
-    synchronized void answered(CommandId id) {
+    /** Returns true, at most once, if one more call should begin in this retired session, so that the members can forget its outcomes. */
+    synchronized boolean answered(CommandId id) {
         unanswered.remove(id.sequence());
+        boolean due = owesLastCall && unanswered.isEmpty();
+        owesLastCall &= !due;
+        return due;
     }
 
     /** Nothing new begins in it. */
     synchronized void retire() {
         retired = true;
+        owesLastCall = false;
     }
 
     synchronized boolean isRetired() {

@@ -37,7 +37,9 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -95,6 +97,9 @@ public final class Calls {
     private final PendingGate priorityGate = new PendingGate(Priority.MAX_PENDING, Priority.MAX_PENDING_BYTES);
     private volatile CallerSession session;
 
+    /** See {@link CallerSession#answered}. The next call takes one of these sessions. */
+    private final Queue<CallerSession> awaitingLastCall = new ConcurrentLinkedQueue<>();
+
     /**
      * @param applied the last index that this member has applied
      * @param time for new entries, in milliseconds since 1970
@@ -141,7 +146,17 @@ public final class Calls {
         return new CallerSession(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()));
     }
 
+    private void answeredIn(CallerSession answering, CommandId id) {
+        if (answering.answered(id)) {
+            awaitingLastCall.add(answering);
+        }
+    }
+
     private CallerSession session() {
+        CallerSession ending = awaitingLastCall.poll();
+        if (ending != null) {
+            return ending;
+        }
         CallerSession current = session;
         if (current.isRetired()) {
             synchronized (this) {
@@ -483,7 +498,7 @@ public final class Calls {
 
         /** Its name was given to it, and goes to nobody. */
         private synchronized void neverBegun() {
-            session.answered(id);
+            answeredIn(session, id);
         }
 
         private void answered(String by, Outcome outcome, @Nullable CallFailure failure) {
@@ -752,7 +767,7 @@ public final class Calls {
                 }
                 over = true;
                 if (outcomeKnown) {
-                    session.answered(id);
+                    answeredIn(session, id);
                 } else {
                     // Members keep what became of it until somebody asks.
                     session.retire();

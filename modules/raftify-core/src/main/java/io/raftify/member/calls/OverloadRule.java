@@ -52,6 +52,8 @@ final class OverloadRule {
         ADMITTED,
         /** Those in the log, and the waiting ones that will probably get there before it. */
         EXPECTED,
+        /** Those in the log, and the waiting ones of its own sender. No order lets it pass those. */
+        UNAVOIDABLE,
         IN_LOG
     }
 
@@ -146,7 +148,7 @@ final class OverloadRule {
         if (!seemsLate(ticket, Ahead.ADMITTED, now)) {
             return;
         }
-        boolean needsTurns = isConfirmedLate(ticket, Ahead.ADMITTED, now) && !seemsLate(ticket, Ahead.IN_LOG, now);
+        boolean needsTurns = isConfirmedLate(ticket, Ahead.ADMITTED, now) && !seemsLate(ticket, Ahead.UNAVOIDABLE, now);
         if (needsTurns) {
             queues.takeTurns(now);
         }
@@ -378,6 +380,7 @@ final class OverloadRule {
         return switch (ahead) {
             case ADMITTED -> admittedWork.by(measure);
             case EXPECTED -> loggedWork.by(measure) + queues.workBefore(ticket, measure);
+            case UNAVOIDABLE -> loggedWork.by(measure) + ticket.queue.expectedWork(measure);
             case IN_LOG -> loggedWork.by(measure);
         };
     }

@@ -24,6 +24,9 @@ final class SenderQueues {
     /** A higher estimate may be wrong, and would keep the whole queue waiting until the command has run. */
     private static final long LARGEST_CHARGE = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** After one very slow run, a queue waits only until each other queue has had this much work. */
+    private static final long LARGEST_DEBT = TimeUnit.SECONDS.toNanos(1);
+
     /** The entries of one sender. */
     static final class Queue {
 
@@ -51,6 +54,10 @@ final class SenderQueues {
         /** How long its oldest entry has waited; 0 if none waits. */
         long longestWait(long now) {
             return waiting.isEmpty() ? 0 : now - first().arrivedAt;
+        }
+
+        long expectedWork(ToDoubleFunction<WorkEstimate> measure) {
+            return expectedWork.by(measure);
         }
 
         private Ticket first() {
@@ -136,7 +143,7 @@ final class SenderQueues {
     /** Replaces the entry's charge with its real work. */
     void ran(Ticket ticket, long work) {
         if (ticket.charge != Ticket.NOT_CHARGED) {
-            ticket.queue.charged += work - ticket.charge;
+            ticket.queue.charged = Math.min(ticket.queue.charged + work - ticket.charge, level + LARGEST_DEBT);
         }
     }
 

@@ -738,6 +738,34 @@ class CallsTest {
         assertThat(overtakingBySession.get(rows.get(0).getTag())).isBetween(1, 50_000);
     }
 
+    @Test
+    @Tag("extended")
+    void sessionThatWasRetiredForItsLeadEndsWithACallThatFreesItsOutcomes() {
+        leader.set("n1");
+        List<Entry> entries = new ArrayList<>();
+        List<Runnable> answerToFirst = new ArrayList<>();
+        Calls onLeader = calls(settings(), (attempt, ended) -> {
+            entries.add(attempt.entry().fields());
+            if (answerToFirst.isEmpty()) {
+                answerToFirst.add(() -> ended.accept(Outcome.result(new byte[0])));
+            } else {
+                ended.accept(Outcome.result(new byte[0]));
+            }
+        });
+        for (int i = 0; i < 60_000; i++) {
+            var unused = onLeader.propose(new byte[] {1}, null, Duration.ofHours(1));
+        }
+
+        answerToFirst.get(0).run();
+        assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1))).isCompleted();
+        assertThat(onLeader.propose(new byte[] {3}, null, Duration.ofHours(1))).isCompleted();
+
+        Entry last = entries.get(60_000);
+        assertThat(last.getTag()).isEqualTo(entries.get(0).getTag());
+        assertThat(last.getAnsweredBelow()).isEqualTo(last.getSequence()).isGreaterThan(50_000);
+        assertThat(entries.get(60_001).getTag()).isNotEqualTo(last.getTag());
+    }
+
     /** Answers what there is an answer for; the rest is up to the test. */
     private final class ScriptedTransport extends ConnectedTransport {
 

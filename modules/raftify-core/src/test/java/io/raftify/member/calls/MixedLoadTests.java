@@ -111,6 +111,18 @@ class MixedLoadTests {
     }
 
     @Test
+    void importSucceedsBesideTimersAndTheOrdersOfItsOwnMember() {
+        List<Call> rows = load.batch("a", 2_100, row -> 10 * MILLI, 24 * SECOND);
+        leader.run(SECOND);
+        load.timers(700, 30 * MILLI);
+
+        load.atRate(1, 14, () -> leader.call("a", "order", MILLI, TIMEOUT));
+        load.finish();
+
+        assertAllSucceed(rows);
+    }
+
+    @Test
     void entriesKeepTheOrderOfTheirArrivalWhileAllCanBeInTime() {
         load.batch("a", 2_000, row -> 10 * MILLI, 90 * SECOND);
         load.timers(100, 30 * MILLI);

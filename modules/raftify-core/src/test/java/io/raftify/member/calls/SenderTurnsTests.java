@@ -55,6 +55,19 @@ class SenderTurnsTests {
     }
 
     @Test
+    void oneSlowRunDoesNotShutItsSenderOutAfterwards() {
+        List.of("a", LEADER, CLIENT).forEach(sender -> load.flood(sender, 2, 50));
+        List<Call> orders = load.atRate(10, 50, () -> leader.call("b", "order", MILLI, TIMEOUT));
+        leader.run(10 * SECOND);
+
+        Call slow = leader.call("b", "report", 9 * SECOND, TIMEOUT);
+        load.finish();
+
+        assertThat(slow.applied).isTrue();
+        assertThat(share(begunFrom(25 * SECOND, orders), Call::succeeded)).isGreaterThanOrEqualTo(0.8);
+    }
+
+    @Test
     void lockAloneMakesTheSendersTakeTurns() {
         load.batch("a", 7_000, row -> 3 * MILLI, 90 * SECOND);
         leader.run(5 * SECOND);
