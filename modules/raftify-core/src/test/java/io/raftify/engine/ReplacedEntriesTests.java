@@ -29,6 +29,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * term 2, as in figure 8 of the Raft paper. Meanwhile the member's disk hangs, so its store still has the replaced entries.
  */
 @NullMarked
+@Tag("extended")
 class ReplacedEntriesTests {
 
     private record Line(long term, String text) {}
@@ -82,7 +84,7 @@ class ReplacedEntriesTests {
         await().atMost(DEADLINE).until(() -> engine.latestCommitIndex() == 3);
 
         // A paused member reads its entries in this way when it continues.
-        await().during(Duration.ofMillis(500)).atMost(Duration.ofSeconds(5)).untilAsserted(() -> {
+        await().during(Duration.ofMillis(500)).atMost(DEADLINE).untilAsserted(() -> {
             engine.look();
             assertThat(text(Objects.requireNonNull(engine.givenEntry(2)).bytes()))
                     .isEqualTo("kept");
