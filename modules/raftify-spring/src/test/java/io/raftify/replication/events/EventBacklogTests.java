@@ -98,20 +98,23 @@ class EventBacklogTests {
 
         public static void main(String[] arguments) {
             Scenarios scenarios = new Scenarios();
-            switch (arguments[0]) {
-                case "member" -> scenarios.slowListener(scenarios::apply);
-                case "client" -> scenarios.slowListener(scenarios::receive);
-                case "held" -> scenarios.unconfirmedCommands();
-                case "feed" -> scenarios.slowFeed();
-                case "shared" -> scenarios.sharedDocument();
-                case "small-member" -> scenarios.smallEvents(scenarios::applySmall);
-                case "small-client" -> scenarios.smallEvents(scenarios::receiveSmall);
-                case "small-held" -> scenarios.smallUnconfirmedEvents();
-                case "small-feed" -> scenarios.smallEventsAndNoticesInTheFeed();
-                case "share" -> scenarios.shareOfTheHeap();
-                default -> throw new IllegalArgumentException(arguments[0]);
+            try {
+                switch (arguments[0]) {
+                    case "member" -> scenarios.slowListener(scenarios::apply);
+                    case "client" -> scenarios.slowListener(scenarios::receive);
+                    case "held" -> scenarios.unconfirmedCommands();
+                    case "feed" -> scenarios.slowFeed();
+                    case "shared" -> scenarios.sharedDocument();
+                    case "small-member" -> scenarios.smallEvents(scenarios::applySmall);
+                    case "small-client" -> scenarios.smallEvents(scenarios::receiveSmall);
+                    case "small-held" -> scenarios.smallUnconfirmedEvents();
+                    case "small-feed" -> scenarios.smallEventsAndNoticesInTheFeed();
+                    case "share" -> scenarios.shareOfTheHeap();
+                    default -> throw new IllegalArgumentException(arguments[0]);
+                }
+            } finally {
+                Reference.reachabilityFence(scenarios);
             }
-            Reference.reachabilityFence(scenarios);
         }
 
         private void slowListener(LongConsumer publish) {
