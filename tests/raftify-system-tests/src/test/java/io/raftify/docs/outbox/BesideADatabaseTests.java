@@ -185,10 +185,25 @@ class BesideADatabaseTests {
         execute(ALLOW_WRITES);
 
         Sale sale = awaitWritten();
-        assertThat(table()).isEqualTo(sale.orders()).map(Order::status).containsExactly(PAID, PAID, RESERVED, PAID);
-        assertThat(order()).isEqualTo(SOLD_OUT);
-        release(1);
+        assertThat(table()).isEqualTo(sale.orders()).map(Order::status).containsExactly(PAID, PAID, EXPIRED, PAID);
         assertThat(order()).isEqualTo(5);
+        assertThat(order()).isEqualTo(SOLD_OUT);
+    }
+
+    @Test
+    void ticketIsNotSoldTwiceIfItsResaleWasWrittenButNotTheExpiryBeforeIt() throws Exception {
+        byte[] backup = sellOutAroundABackup();
+        // Order 5 has the ticket of order 3, whose row still says that it is reserved.
+        execute("INSERT INTO orders (id, event, status, position) VALUES (5, " + EVENT + ", 'PAID', 1)");
+        execute(BLOCK_WRITES);
+        restore(backup);
+
+        call("/rebuild");
+        execute(ALLOW_WRITES);
+
+        assertThat(tryToPay(3)).isFalse();
+        assertThat(awaitWritten().left()).isZero();
+        assertThat(table()).map(Order::status).containsExactly(PAID, PAID, EXPIRED, PAID, PAID);
     }
 
     @Test
@@ -300,8 +315,11 @@ class BesideADatabaseTests {
     }
 
     private void pay(long id) {
-        boolean paid = patiently().until(() -> leader().post("/pay/" + id, Map.of(), Boolean.class), answer -> true);
-        assertThat(paid).as("order %d was paid in time", id).isTrue();
+        assertThat(tryToPay(id)).as("order %d was paid in time", id).isTrue();
+    }
+
+    private boolean tryToPay(long id) {
+        return patiently().until(() -> leader().post("/pay/" + id, Map.of(), Boolean.class), answer -> true);
     }
 
     private static void awaitMore(List<Long> answered) {

@@ -106,7 +106,8 @@ class Tickets {
         boolean hasEnded = row.status() != Status.RESERVED && orders.containsKey(row.id());
         if (isNew || hasEnded) {
             lastId = Math.max(lastId, row.id());
-            save(row, context);
+            Status status = row.status() == Status.RESERVED ? Status.EXPIRED : row.status();
+            save(new Order(row.id(), row.event(), status), context);
         }
     }
 
