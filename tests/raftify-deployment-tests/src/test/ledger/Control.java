@@ -2,6 +2,7 @@ package com.example.ledger;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftify.actuate.ProbedReadiness;
 import io.raftify.actuate.Readiness;
 import io.raftify.coordination.Lease;
 import io.raftify.coordination.RaftLocks;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
@@ -44,6 +46,7 @@ class Control implements SmartInitializingSingleton {
     private final ObjectProvider<SlowSnapshots> slowSnapshots;
     private final HttpServer server;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
+    private final ProbedReadiness probed = new ProbedReadiness();
 
     Control(
             Ledger ledger,
@@ -116,7 +119,8 @@ class Control implements SmartInitializingSingleton {
             case "lock" -> lock(subject);
             case "holds" -> leases.get(subject).valid();
             case "unlock" -> run(leases.remove(subject)::close);
-            case "status" -> status();
+            case "status" -> status(Readiness::of);
+            case "probe" -> status(probed::of);
             case "build" -> member.getObject().deployment().builds().get(subject);
             case "deciding" -> member.getObject().deployment().deciding();
             case "warnings" -> member.getObject().warnings();
@@ -149,13 +153,13 @@ class Control implements SmartInitializingSingleton {
         return leases.containsKey(name);
     }
 
-    private String status() {
+    private String status(Function<NodeStatus, Readiness> rule) {
         RaftNode node = member.getIfAvailable();
         if (node == null) {
             return started + " " + started + " null client";
         }
         NodeStatus status = node.status();
-        Readiness readiness = Readiness.of(status);
+        Readiness readiness = rule.apply(status);
         return started + " " + (started && readiness.ready()) + " " + status.leaderId() + " " + readiness.reason();
     }
 }

@@ -110,7 +110,15 @@ final class Instance {
     }
 
     Status status() {
-        Answer answer = ask("status");
+        return statusFrom(ask("status"));
+    }
+
+    /** What a readiness probe sees. Unlike {@link #status}, it stays ready through a short election. */
+    Status probe() {
+        return statusFrom(ask("probe"));
+    }
+
+    private static Status statusFrom(Answer answer) {
         if (!answer.returned()) {
             return new Status(false, false, null, answer.text());
         }

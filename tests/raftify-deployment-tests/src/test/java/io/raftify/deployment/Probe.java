@@ -18,13 +18,13 @@ final class Probe {
     Probe(LedgerCluster cluster, Instance member) {
         this.cluster = cluster;
         this.member = member;
-        this.status = member.status();
+        this.status = member.probe();
     }
 
     /** Blocks while the member is paused. */
     void ask() {
         Instance.Status previous = status;
-        status = member.status();
+        status = member.probe();
         if (status.ready() != previous.ready()) {
             cluster.log(member + (status.ready() ? " turns ready: " : " turns unready: ") + status.reason());
         }
