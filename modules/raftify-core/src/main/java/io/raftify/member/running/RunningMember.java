@@ -88,6 +88,9 @@ public final class RunningMember implements Replica, PeerRules {
     private static final int TICKS_PER_SECOND = 10;
     private static final Duration CATCH_UP_TRY = Duration.ofSeconds(2);
 
+    /** A standby's read waits for its next copy. While commands keep arriving, a read that is shorter than a copy never succeeds. */
+    private static final Duration CATCH_UP_TRY_OF_STANDBY = Duration.ofMinutes(10);
+
     private final RaftNodeSettings settings;
     private final String self;
     private final MemberStore store;
@@ -341,7 +344,8 @@ public final class RunningMember implements Replica, PeerRules {
 
     /** A linearizable read that succeeds is the proof that this member has seen all that was acknowledged before. */
     private void catchUp() {
-        calls.reads().readIndex(CATCH_UP_TRY).whenComplete((index, failure) -> {
+        Duration patience = apply.parking().standsBy() ? CATCH_UP_TRY_OF_STANDBY : CATCH_UP_TRY;
+        calls.reads().readIndex(patience).whenComplete((index, failure) -> {
             if (failure == null) {
                 referee.caughtUp();
                 caughtUp = true;

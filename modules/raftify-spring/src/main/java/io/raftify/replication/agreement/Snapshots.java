@@ -26,7 +26,7 @@ final class Snapshots {
     /** Whether the state that this member has loaded last is a copy. */
     private boolean copied;
 
-    /** Whether this member has caught up in this run. A stored copy counts, because no read succeeds in time if copies are slow. */
+    /** Whether this member has caught up in this run. A stored copy counts, because a read would wait for a further one. */
     private boolean caughtUp;
 
     /** Whether a switch to this build has relied on this member's replay. The member stores its state once it has caught up. */
