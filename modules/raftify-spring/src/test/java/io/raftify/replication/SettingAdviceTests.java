@@ -68,6 +68,7 @@ class SettingAdviceTests {
 
         assertThat(findings(shop)).isEmpty();
         assertThat(output.getAll()).contains("Give every member the same value");
+        assertThat(output.getAll()).contains("): you need not act if it has the same value on every member.");
         assertThat(findings(shop.withPropertyValues("raftify.deployment.standby=false")))
                 .contains("[ENVIRONMENT]", "a command of its own")
                 .doesNotContain("as an argument");

@@ -76,8 +76,9 @@ enum Cause {
     BUILD_SETTING(
             Kind.ENVIRONMENT,
             "reads a property",
-            "a change of it counts as another build, but only after all members have run this code with the same value.",
-            "Give every member the same value, and deploy a change like an edit of the code. Keep reading it in the command, so that"
+            "you need not act if it has the same value on every member.",
+            "Give every member the same value, and deploy a change like an edit of the code. A change counts as another build only"
+                    + " after all members have run this code with the same value. Keep reading the property in the command, so that"
                     + " a retry after a change has the same arguments."),
     MACHINE(
             Kind.ENVIRONMENT,
