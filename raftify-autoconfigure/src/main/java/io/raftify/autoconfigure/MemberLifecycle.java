@@ -78,6 +78,7 @@ final class MemberLifecycle
     public void start() {
         closeAfterAllOthers();
         log.info("{}", introduction());
+        JacksonVersionCheck.notice().ifPresent(log::warn);
         node.addListener(new Events());
         history.start();
         node.start();

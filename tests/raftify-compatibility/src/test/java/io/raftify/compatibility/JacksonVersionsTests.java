@@ -91,6 +91,16 @@ class JacksonVersionsTests {
         assertThat(Workspace.CHECKOUT.resolve("pom.xml")).content(UTF_8).contains("<jackson.version>" + NEWEST + "<");
     }
 
+    @Test
+    void startKnowsTheNewestTestedVersion() {
+        String[] parts = NEWEST.split("\\.", -1);
+        Path sources = Workspace.CHECKOUT.resolve("raftify-autoconfigure/src/main/java/io/raftify/autoconfigure");
+
+        assertThat(sources.resolve("JacksonVersionCheck.java"))
+                .content(UTF_8)
+                .contains("TESTED_MAJOR = " + parts[0] + ";", "TESTED_MINOR = " + parts[1] + ";");
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {OLDEST, NEWEST})
