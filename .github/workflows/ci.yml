@@ -10,6 +10,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The tests of stored bytes and hashes
+  JACKSON_TESTS: 'io/raftify/replication/encoding/**/*Tests,io/raftify/replication/hash/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
+
 jobs:
   verify:
     runs-on: ubuntu-24.04
@@ -98,9 +102,29 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: >-
-          ./mvnw -B -Pnewest-jackson -pl :raftify-compatibility -am package
-          -Dtest='io/raftify/replication/encoding/**/*Tests,io/raftify/replication/hash/*Tests,io/raftify/replication/stored/*Tests,*Value*Tests,CborCommandCodecTests,StateEvolutionTests,*DataTests'
+      - run: ./mvnw -B -Pnewest-jackson -pl :raftify-compatibility -am package -Dtest="$JACKSON_TESTS"
+
+  latest-jackson:
+    # Gives early notice of a Jackson that changes stored bytes or hashes. Its result depends on the day, so no push runs it.
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      # The annotations have their own version, which Jackson's BOM names.
+      - shell: bash
+        run: |
+          bom=https://repo.maven.apache.org/maven2/tools/jackson/jackson-bom
+          version=$(curl -fsS --retry 3 "$bom/maven-metadata.xml" | grep -oP '(?<=<version>)3[0-9.]+(?=<)' | sort -V | tail -n 1)
+          annotations=$(curl -fsS --retry 3 "$bom/$version/jackson-bom-$version.pom" | grep -oP '(?<=<jackson.version.annotations>)[^<]+')
+          echo "Jackson $version, with the annotations $annotations"
+          ./mvnw -B -Pnewest-jackson -Djackson.version="$version" -Djackson-annotations.version="$annotations" \
+            -pl :raftify-compatibility -am package -Dtest="$JACKSON_TESTS"
 
   platforms:
     # raftify is untested on these systems, so their result blocks nothing.
