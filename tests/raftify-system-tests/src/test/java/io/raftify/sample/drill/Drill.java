@@ -20,7 +20,7 @@ public final class Drill {
               --storage              file or lmdb                     (file)
               --work                 where data and logs go           (target/drills; emptied at the start)
               --jar                  the packaged sample              (target/sample-app.jar)
-              --jvm-options          of the members, in one word      (-Xmx512m)
+              --jvm-options          of the members, in one word      (-Xmx512m -XX:TieredStopAtLevel=1; load -Xmx512m)
             and without a value:
               --strict               failover: fail if calls pause for more than four election timeouts (4 s by default)
             """;

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param storage the members' {@code raftify.storage.type}
  * @param work where the members' data and logs are kept; emptied at the start
  * @param program the command line, {@code raftify}
- * @param jvmOptions of the members; the drills by hand have none, so that what runs is plain {@code java -jar}
+ * @param jvmOptions of the members; by default, only a drill that measures a rate has the optimizing compiler, which slows a start
  * @param strict whether standing still for too long counts as a failure
  */
 record Options(
@@ -48,6 +48,7 @@ record Options(
             }
         }
         boolean load = drill.endsWith("load");
+        String jvmOptions = load ? "-Xmx512m" : "-Xmx512m -XX:TieredStopAtLevel=1";
         Options options = new Options(
                 number(given, "seconds", load ? 30 : drill.equals("power-cut") ? 2 : 4),
                 number(given, "clients", load ? 64 : 8),
@@ -62,7 +63,7 @@ record Options(
                         .resolve(drill),
                 Path.of(System.getProperty("raftify.program", "../../raftify-cli/raftify"))
                         .toAbsolutePath(),
-                List.of(text(given, "jvm-options", "-Xmx512m").split(" ")),
+                List.of(text(given, "jvm-options", jvmOptions).split(" ")),
                 strict);
         if (!given.isEmpty()) {
             throw new IllegalArgumentException("Not understood: --" + String.join(", --", given.keySet()));
