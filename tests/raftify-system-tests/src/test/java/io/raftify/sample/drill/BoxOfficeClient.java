@@ -118,6 +118,19 @@ final class BoxOfficeClient {
         }
     }
 
+    /** Whether the web server takes connections, which it does only at the end of the application's start. */
+    boolean listens() {
+        try {
+            http.send(request("/actuator/health/liveness").build(), HttpResponse.BodyHandlers.discarding());
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(base + path)).timeout(PATIENCE);
     }

@@ -18,7 +18,7 @@ final class FailoverDrill {
         try (SampleCluster cluster = new SampleCluster(options)) {
             report.event("starting three members; their logs and data are in " + options.work());
             cluster.startAll();
-            cluster.awaitReady(START);
+            cluster.awaitReady(START, report);
             report.event("ready; the leader is " + cluster.awaitLeader(START).describe());
 
             Buyers buyers = new Buyers(cluster, ledger, "order", new AtomicInteger(), options.clients());
@@ -37,7 +37,7 @@ final class FailoverDrill {
                 buyers.sellFor(options.seconds(), report);
                 report.event("restarting " + leader.id());
                 leader.start();
-                cluster.awaitReady(START);
+                cluster.awaitReady(START, report);
                 report.event(leader.describe() + " is back and ready");
                 buyers.sellFor(options.seconds(), report);
                 end = System.nanoTime();

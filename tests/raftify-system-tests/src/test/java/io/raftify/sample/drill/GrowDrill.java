@@ -21,7 +21,7 @@ final class GrowDrill {
         try (SampleCluster cluster = new SampleCluster(options, 1)) {
             report.event("starting one member; logs and data are in " + options.work());
             cluster.startAll();
-            cluster.awaitReady(START);
+            cluster.awaitReady(START, report);
             Buyers buyers = new Buyers(cluster, ledger, "order", new AtomicInteger(), options.clients());
             try (buyers) {
                 buyers.sellFor(options.seconds(), report);
@@ -36,7 +36,7 @@ final class GrowDrill {
                 for (MemberProcess member : cluster.members()) {
                     stop(member);
                     member.start();
-                    cluster.awaitReady(START);
+                    cluster.awaitReady(START, report);
                     report.event("restarted " + member.describe());
                     buyers.sellFor(options.seconds(), report);
                 }
@@ -60,7 +60,7 @@ final class GrowDrill {
         if (!byItself) {
             first.raftify("add", newcomer.id(), newcomer.address());
         }
-        cluster.awaitReady(START);
+        cluster.awaitReady(START, report);
         SampleCluster.await(
                 "all vote",
                 START,

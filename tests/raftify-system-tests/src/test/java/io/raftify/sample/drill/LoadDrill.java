@@ -29,7 +29,7 @@ final class LoadDrill {
         try (SampleCluster cluster = new SampleCluster(options)) {
             report.event("starting three members; their logs and data are in " + options.work());
             cluster.startAll();
-            cluster.awaitReady(START);
+            cluster.awaitReady(START, report);
             MemberProcess leader = cluster.awaitLeader(START);
             MemberProcess follower = cluster.members().stream()
                     .filter(member -> member != leader)

@@ -16,7 +16,7 @@ final class PowerCutDrill {
         try (SampleCluster cluster = new SampleCluster(options)) {
             report.event("starting three members; their logs and data are in " + options.work());
             cluster.startAll();
-            cluster.awaitReady(START);
+            cluster.awaitReady(START, report);
             for (int round = 1; round <= options.rounds(); round++) {
                 long before = ledger.count();
                 Buyers buyers = new Buyers(cluster, ledger, "r" + round, next, options.clients());
@@ -28,7 +28,7 @@ final class PowerCutDrill {
                     cluster.killAll();
                     cut = System.nanoTime();
                     cluster.startAll();
-                    cluster.awaitReady(START);
+                    cluster.awaitReady(START, report);
                     backAfter = System.nanoTime() - cut;
                     Pause.millis(500);
                 }

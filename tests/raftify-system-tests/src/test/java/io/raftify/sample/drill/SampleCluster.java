@@ -23,6 +23,11 @@ final class SampleCluster implements AutoCloseable {
 
     private static final int MOST = 5;
 
+    /** On a slow machine, an application can take minutes to start beside the buyers. */
+    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+
+    private static final Duration TELL_EVERY = Duration.ofSeconds(30);
+
     private final Options options;
     private final List<Integer> ports;
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
@@ -85,14 +90,44 @@ final class SampleCluster implements AutoCloseable {
         members.forEach(MemberProcess::awaitEnd);
     }
 
+    /** Waits for the applications to start, and reports a slow start. The patience counts only from then on. */
+    void awaitReady(Duration patience, Report report) {
+        awaitStarted(report);
+        awaitReady(patience);
+    }
+
     void awaitReady(Duration patience) {
         await("every member is ready", patience, () -> {
-            members.stream().filter(member -> !member.alive()).findFirst().ifPresent(member -> {
-                throw new IllegalStateException(member.id() + " ended by itself; see " + member.log());
-            });
+            requireAlive();
             return members.stream().allMatch(member -> member.client().ready());
         });
         members.forEach(member -> member.setInService(true));
+    }
+
+    private void awaitStarted(Report report) {
+        String limit = START_LIMIT.toMinutes() + " minutes";
+        long begin = System.nanoTime();
+        long told = begin;
+        for (MemberProcess member : members) {
+            while (!member.client().listens()) {
+                requireAlive();
+                long now = System.nanoTime();
+                if (now - begin > START_LIMIT.toNanos()) {
+                    throw new IllegalStateException(member.id() + " did not start in " + limit + ": " + member.log());
+                }
+                if (now - told > TELL_EVERY.toNanos()) {
+                    report.event(member.id() + " is still starting; waiting up to " + limit + "; see " + member.log());
+                    told = now;
+                }
+                Pause.millis(50);
+            }
+        }
+    }
+
+    private void requireAlive() {
+        members.stream().filter(member -> !member.alive()).findFirst().ifPresent(member -> {
+            throw new IllegalStateException(member.id() + " ended by itself; see " + member.log());
+        });
     }
 
     /** The member that says it leads in the highest term. */
