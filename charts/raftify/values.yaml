@@ -118,6 +118,7 @@ networkPolicy:
 # How long a pod may take to start. That includes restoring a backup and building indexes.
 startupSeconds: 600
 # How long the liveness probe may fail before a pod restarts. Under overload, the probe waits behind the requests.
+# 30 gives Kubernetes' own default of three failed probes.
 livenessSeconds: 300
 env: []
 envFrom: []
