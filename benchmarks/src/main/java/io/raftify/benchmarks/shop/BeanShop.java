@@ -28,7 +28,14 @@ final class BeanShop implements ShopSystem {
     record Allocation(Job job, double leader, double follower) {}
 
     /** The first snapshot makes the JIT compile again. */
-    private static final int WARM_UP_SNAPSHOTS = 2;
+    static final int WARM_UP_SNAPSHOTS = 2;
+
+    /** Another system's load can starve the idle members, and a new leader would have to warm up again. */
+    static final List<String> PROPERTIES = List.of(
+            "--raftify.election.timeout=10s",
+            "--raftify.election.heartbeat-interval=100ms",
+            "--raftify.proposal.timeout=60s",
+            "--raftify.read.timeout=60s");
 
     private final String name;
     private final List<Job> jobs;
@@ -48,16 +55,12 @@ final class BeanShop implements ShopSystem {
         this.settings = settings;
         this.orders = new RandomOrders(settings.entries());
         this.audit = Audit.afterLoading(orders, this.jobs);
-        // Another system's load can starve the idle members, and a new leader would have to warm up again.
         this.cluster = new BeanCluster(
                 (name + "-" + jobs[0]).toLowerCase(Locale.ROOT),
                 jobs[0].saves() ? Drafts.class : Shop.class,
                 HostProcess.starterClassPath(baseline),
                 settings,
-                "--raftify.election.timeout=10s",
-                "--raftify.election.heartbeat-interval=100ms",
-                "--raftify.proposal.timeout=60s",
-                "--raftify.read.timeout=60s");
+                PROPERTIES.toArray(String[]::new));
     }
 
     @Override

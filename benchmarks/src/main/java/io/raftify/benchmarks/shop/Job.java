@@ -13,7 +13,8 @@ enum Job {
     BESTSELLER_BY_FUNCTION("Bestseller, as a stored function"),
     CHECKOUT("Checkout"),
     PAGE_HOT("Page of 100 hot customers"),
-    PAGE_ALL("Page of all customers");
+    PAGE_ALL("Page of all customers"),
+    SALE("Sale");
 
     private static final int HOT_CUSTOMERS = 100;
 

@@ -2,14 +2,17 @@ package io.raftify.benchmarks.shop;
 
 import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.PostgresServers;
+import io.raftify.benchmarks.harness.RedisServers;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.shop.Comparison.Cell;
 import io.raftify.benchmarks.shop.app.RandomOrders;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The entry point of {@code benchmarks/run-shop}, which measures a small shop on three members and on PostgreSQL with two standbys.
@@ -21,6 +24,8 @@ import java.util.Locale;
  *   <li><b>Bestseller</b> is Place with the same item in every order. It runs together with Place.
  *   <li><b>Checkout</b> is Place with a timer, an event and an effect. It counts when its effect has run.
  *   <li><b>Page</b> is a linearizable query for 20 orders of one customer, by the index. PostgreSQL's caller parses their JSON.
+ *   <li><b>Sale</b> gives each new buyer one ticket of one show. Redis with two replicas does that in a Lua script, once as it comes and
+ *       once with a sync on two servers.
  * </ul>
  *
  * <p>Short rounds mislead, because the rate of commands depends on the time since the last snapshot. So a cluster warms up beyond its
@@ -33,16 +38,17 @@ public final class ShopBenchmark {
     private static final String USAGE = """
             benchmarks/run-shop [options]
               --short            a smoke test with a tiny shop, frequent snapshots and one round; its figures mean nothing
-              --only A,B         any of place (with Bestseller), checkout, save, page (all)
+              --only A,B         any of place (with Bestseller), checkout, save, page, sale (all)
               --entries N        items, and customers (10000)
               --callers N        concurrent callers (64)
               --rounds N         measurements of each job, after the warm-up (3)
-              --seconds N        length of a round of Page or of PostgreSQL; the others last from snapshot to snapshot (15)
-              --warm-up N        least seconds of unmeasured load on each cluster; PostgreSQL gets a third (200)
+              --seconds N        length of a round of Page, PostgreSQL or Redis; the others last from snapshot to snapshot (15)
+              --warm-up N        least seconds of unmeasured load on each cluster; PostgreSQL gets a third, and Redis a tenth (200)
               --jfr              writes a flight recording for each member and job
               --jvm OPTION       for the members, after -Xmx1g and G1; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/shop)
-            If BENCHMARKS_BASELINE names a built checkout, Place and Bestseller also run on that build. PostgreSQL is skipped if it is absent.
+            If BENCHMARKS_BASELINE names a built checkout, Place and Bestseller also run on that build.
+            PostgreSQL and Redis are skipped if they are absent. The sale needs redis-server 7.2 or later on the PATH.
 
             benchmarks/run-shop layer [options]
               measures the time and the allocated bytes of each command in one JVM; its --help lists the options
@@ -50,7 +56,7 @@ public final class ShopBenchmark {
               offers orders at fixed rates, also beyond the capacity; its --help lists the options
             """;
 
-    private static final List<String> PARTS = List.of("place", "checkout", "save", "page");
+    private static final List<String> PARTS = List.of("place", "checkout", "save", "page", "sale");
 
     private static final List<String> DEFAULTS = words("--entries " + RandomOrders.FULL_SIZE
             + " --rounds 3 --warm-up 200 --jvm -Xmx1g --jvm -XX:+UseG1GC --work benchmarks/target/shop");
@@ -116,6 +122,9 @@ public final class ShopBenchmark {
         if (parts.contains("page")) {
             paging().run(table);
         }
+        if (parts.contains("sale")) {
+            selling().run(table);
+        }
         table.add(
                 "Conditions",
                 "Java %s, %d cores, %,d items and customers, %d callers; median (range) of %d rounds. The data adds up."
@@ -169,6 +178,21 @@ public final class ShopBenchmark {
         addPostgres(comparison, Job.PAGE_HOT, Job.PAGE_ALL);
         comparison.compare(new Cell(BEAN, Job.PAGE_HOT), new Cell(POSTGRES, Job.PAGE_HOT));
         comparison.compare(new Cell(BEAN, Job.PAGE_ALL), new Cell(POSTGRES, Job.PAGE_ALL));
+        return comparison;
+    }
+
+    private Comparison selling() {
+        Comparison comparison = new Comparison(settings);
+        comparison.add(new BeanSale(BEAN, settings));
+        Optional<Path> redis = RedisServers.program();
+        if (redis.isEmpty()) {
+            System.out.println("Skipping Redis, which is absent.");
+            return comparison;
+        }
+        for (RedisSale.Durability durability : RedisSale.Durability.values()) {
+            comparison.add(new RedisSale(redis.get(), durability, settings));
+            comparison.compare(new Cell(BEAN, Job.SALE), new Cell(durability.label, Job.SALE));
+        }
         return comparison;
     }
 
