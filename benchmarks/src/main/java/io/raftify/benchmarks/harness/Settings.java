@@ -101,6 +101,12 @@ public record Settings(
                         .toAbsolutePath());
     }
 
+    public Settings withJvmOption(String option) {
+        List<String> all = Stream.concat(jvmOptions.stream(), Stream.of(option)).toList();
+        return new Settings(
+                rows, entries, etcdEntries, keyedCalls, callers, rounds, time, warmUp, growth, jfr, all, work);
+    }
+
     private static String text(Map<String, String> values, String option) {
         return Objects.requireNonNull(values.get(option));
     }
