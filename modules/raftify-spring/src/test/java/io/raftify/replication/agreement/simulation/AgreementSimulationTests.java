@@ -52,6 +52,28 @@ class AgreementSimulationTests {
         assertThat(Simulation.replay(setup, shortest, null)).isEqualTo(message);
     }
 
+    /** Member 1 leads with a build that cannot read its snapshot, and stops. It has heard only an outdated report of member 0. */
+    @Test
+    void clusterHealsAfterATransferByALeaderThatCannotKnowTheDecidingBuild() {
+        List<Build> builds = List.of(new Build(1, 1, Build.ALL_FIELDS, false), new Build(2, 1, 1, true));
+        Setup setup = new Setup(3, 0, builds, Setup.Ending.RECOVER, -1, false);
+        List<Step> steps = List.of(
+                new Step(Step.Kind.ROUND, 1, 127),
+                new Step(Step.Kind.TRANSFER, 1, 0),
+                new Step(Step.Kind.REDEPLOY, 0, 1),
+                new Step(Step.Kind.ROUND, 2, 767),
+                new Step(Step.Kind.COMMAND, 2, 5),
+                new Step(Step.Kind.ROUND, 0, 511),
+                new Step(Step.Kind.REDEPLOY, 1, 0),
+                new Step(Step.Kind.ROUND, 0, 127),
+                new Step(Step.Kind.RESTART, 1, 1),
+                new Step(Step.Kind.ELECT, 1, 0),
+                new Step(Step.Kind.HEAR, 1, 6),
+                new Step(Step.Kind.REDEPLOY, 1, 1));
+
+        assertThat(Simulation.replay(setup, steps, null)).isNull();
+    }
+
     private static void simulate(int runs) {
         System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.rounds=" + runs);
         Simulation simulation = new Simulation();

@@ -335,8 +335,11 @@ final class Checker {
         int deciding = cluster.raft()
                 .get(Math.max(leader.delivered(), of(leader).seal))
                 .deciding();
+        // A leader that could not read its snapshot knows of no command, and so of no deciding build. It can only
+        // choose its own.
+        int expected = leader.hasSkippedAllCommands() ? leader.build().id() : deciding;
         Violation.unless(
-                report == null || deciding == 0 || report.build() == deciding,
+                report == null || deciding == 0 || report.build() == expected,
                 "A transfer goes to a member that cannot decide.");
     }
 

@@ -105,6 +105,9 @@ final class Member {
 
     private long catchUpBegan;
 
+    /** The last entry of the snapshot that this build could not read; 0 if it has read the last one. */
+    private int unreadThrough;
+
     /** The summary of the state in memory when the member stopped applying; null if it could not read its snapshot. */
     private @Nullable Summary stoppedAt;
 
@@ -594,14 +597,22 @@ final class Member {
         cluster.countIf(loaded == null, Reached.FORWARDING);
         if (loaded != null) {
             state = loaded;
+            unreadThrough = 0;
             resume(new Event.Loaded(image.summary, written, digestOf(loaded), copy), false);
         } else if (copy) {
             resume(new Event.Loaded(rules().summary(), written, null, true), false);
         } else {
             state = State.INITIAL;
             stoppedAt = null;
+            unreadThrough = image.index();
             resume(new Event.Loaded(initialAt(image.summary), written, null, false), false);
         }
+    }
+
+    /** Whether the log has commands up to this member's position, but all of them are in a snapshot that it could not read. */
+    boolean hasSkippedAllCommands() {
+        int lastCommand = cluster.raft().get(delivered).lastCommand();
+        return lastCommand > 0 && lastCommand <= unreadThrough;
     }
 
     /** A member that cannot read a snapshot knows only its position in the log. */
