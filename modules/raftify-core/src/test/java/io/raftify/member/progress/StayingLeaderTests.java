@@ -245,7 +245,8 @@ class StayingLeaderTests {
             cluster.run(29_500);
             assertThat(cluster.resignations).isZero();
 
-            cluster.run(1_500);
+            // As with the default patience of 2.5 s, after which the leader has resigned within 4 s.
+            cluster.run(2_000);
             assertThat(cluster.resignations).isEqualTo(1);
         });
     }
