@@ -245,7 +245,8 @@ final class OverloadRule {
         return phase != Phase.NO_BACKLOG;
     }
 
-    private boolean isJudging() {
+    /** Whether the backlog has been measured. Only then is a late command a sign of overload. */
+    boolean isJudging() {
         return phase == Phase.JUDGING || phase == Phase.REFUSING;
     }
 

@@ -30,6 +30,9 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     private static final Outcome TERM_ENDED = Outcome.of(Outcome.Kind.NOT_TAKEN, "it no longer leads");
     private static final Outcome CALL_ENDED = Outcome.of(Outcome.Kind.NOT_TAKEN, "its call has ended");
 
+    /** Lets the call end at its deadline. A refusal would name an overload, although the cause can be a lost majority. */
+    private static final Outcome DROPPED = Outcome.of(Outcome.Kind.UNKNOWN, "the command's time ended while it waited");
+
     /** A search for expiring entries visits all that wait. */
     private static final long SEARCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
@@ -158,6 +161,9 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     }
 
     private Outcome tooLate(Attempt attempt, long now) {
+        if (!rule.isJudging()) {
+            return DROPPED;
+        }
         refusals.add(now);
         return Outcome.of(
                 Outcome.Kind.OVERLOADED,

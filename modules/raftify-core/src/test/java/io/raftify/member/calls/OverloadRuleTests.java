@@ -218,6 +218,19 @@ class OverloadRuleTests {
     }
 
     @Test
+    void outageIsNotReportedAsOverload() {
+        arrive(0.7, 5, WORK, TIMEOUT);
+        leader.runUntilIdle();
+        leader.syncTime = 60 * SECOND;
+
+        List<Call> calls = arrive(0.7, 30, WORK, TIMEOUT);
+
+        assertThat(count(calls, call -> call.outcome == Outcome.Kind.UNKNOWN)).isPositive();
+        assertThat(count(calls, call -> call.outcome == Outcome.Kind.OVERLOADED))
+                .isZero();
+    }
+
+    @Test
     void longCommandsRunWhileTheNextOneIsCommitted() {
         leader.syncTime = 300 * MILLI;
         assertAllSucceed(atOnce(1, 2 * SECOND, TIMEOUT));
