@@ -88,7 +88,6 @@ class DeadlinesTests {
             await().atMost(Duration.ofSeconds(10))
                     .untilAsserted(() -> assertThat(membersThreads()).isLessThanOrEqualTo(threads + 2));
         }
-        // Those that keep promises are kept for the next ones for half a minute, and end with the application.
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(libraryThreads()).isSubsetOf(ofOthers));
     }
@@ -129,14 +128,15 @@ class DeadlinesTests {
     }
 
     private static int membersThreads() {
-        return (int) libraryThreads().stream()
-                .filter(thread -> !thread.getName().startsWith("raftify-promises-"))
-                .count();
+        return libraryThreads().size();
     }
 
+    /** Before Java 19, the pool for futures keeps its idle workers for a day. All applications of the JVM share it. */
     private static Set<Thread> libraryThreads() {
+        boolean poolKeepsWorkers = Runtime.version().feature() < 19;
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("raftify-"))
+                .filter(thread -> !(poolKeepsWorkers && thread.getName().startsWith("raftify-future-")))
                 .collect(Collectors.toSet());
     }
 
