@@ -68,6 +68,9 @@ public final class Calls {
 
     private static final Duration PATIENCE_WITH_NOTES = Duration.ofSeconds(2);
 
+    /** A call with a shorter timeout would notice that it ends a few rounds of {@link Pending} late. */
+    private static final Duration SHORTEST_PATIENT_TIMEOUT = Duration.ofSeconds(1);
+
     /** For a peer's call that names no timeout. */
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
@@ -668,6 +671,11 @@ public final class Calls {
             } else if (!isWithLeader()) {
                 stopped(refusal);
             }
+        }
+
+        @Override
+        public boolean isPatient() {
+            return !priority && deadline - begun >= SHORTEST_PATIENT_TIMEOUT.toNanos();
         }
 
         private synchronized boolean isWithLeader() {

@@ -16,6 +16,12 @@ public final class Pending {
 
     private static final long LOOK_EVERY_MILLIS = 10;
 
+    /** Under overload, thousands of calls are open. Visiting all of them in each round would take processor time from the commands. */
+    static final int MANY_PATIENT_WAITERS = 1_000;
+
+    /** While many patient waiters are open, they get a look in one of this many rounds. */
+    static final int ROUNDS_PER_PATIENT_LOOK = 5;
+
     /** Something that waits. */
     interface Waiter {
 
@@ -24,19 +30,28 @@ public final class Pending {
 
         /** The member takes no more part. */
         void stopped(String why);
+
+        /** Whether a look may come a few rounds late. The answer must not change. */
+        default boolean isPatient() {
+            return false;
+        }
     }
 
     private final ScheduledExecutorService clock;
-    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<Waiter> urgent = ConcurrentHashMap.newKeySet();
+    private final Set<Waiter> patient = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean lookDue = new AtomicBoolean();
     private volatile @Nullable String stopped;
+
+    /** Only the clock's thread uses it. */
+    private long round;
 
     Pending(ScheduledExecutorService clock) {
         this.clock = clock;
     }
 
     void add(Waiter waiter) {
-        waiters.add(waiter);
+        setOf(waiter).add(waiter);
         lookSoon();
         String why = stopped;
         if (why != null) {
@@ -46,7 +61,11 @@ public final class Pending {
     }
 
     void remove(Waiter waiter) {
-        waiters.remove(waiter);
+        setOf(waiter).remove(waiter);
+    }
+
+    private Set<Waiter> setOf(Waiter waiter) {
+        return waiter.isPatient() ? patient : urgent;
     }
 
     private void lookSoon() {
@@ -62,11 +81,15 @@ public final class Pending {
     private void look() {
         lookDue.set(false);
         long now = System.nanoTime();
+        round++;
         try {
-            waiters.forEach(waiter -> waiter.look(now));
+            urgent.forEach(waiter -> waiter.look(now));
+            if (patient.size() < MANY_PATIENT_WAITERS || round % ROUNDS_PER_PATIENT_LOOK == 0) {
+                patient.forEach(waiter -> waiter.look(now));
+            }
         } finally {
             // Whatever one of them throws: the others have deadlines, too.
-            if (!waiters.isEmpty()) {
+            if (!urgent.isEmpty() || !patient.isEmpty()) {
                 lookSoon();
             }
         }
@@ -75,6 +98,7 @@ public final class Pending {
     /** Ends everything that waits, and what comes later. */
     public void stop(String why) {
         stopped = why;
-        waiters.forEach(waiter -> waiter.stopped(why));
+        urgent.forEach(waiter -> waiter.stopped(why));
+        patient.forEach(waiter -> waiter.stopped(why));
     }
 }

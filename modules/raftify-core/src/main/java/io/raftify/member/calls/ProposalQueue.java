@@ -125,7 +125,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             boolean crowded = rule.keepsRoomForOthers(arrival, gate);
             Ticket ticket = crowded ? null : rule.admit(arrival, now);
             if (ticket == null) {
-                refusal = crowded ? keptForOthers(gate, now) : tooLate(attempt, now);
+                refusal = crowded ? keptForOthers(gate, now) : refusalOrDrop(attempt, now);
             } else {
                 waiting.put(ticket, new Proposal(attempt, ended, ticket, log.ledTerm()));
                 needsWatch = !watched;
@@ -160,7 +160,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
                         + ". The rest is kept for other senders. Retry later, or reduce the load");
     }
 
-    private Outcome tooLate(Attempt attempt, long now) {
+    private Outcome refusalOrDrop(Attempt attempt, long now) {
         if (!rule.isJudging()) {
             return DROPPED;
         }
@@ -219,7 +219,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             if (rule.hasBacklog() && now - searchedAt >= SEARCH_INTERVAL_NANOS) {
                 searchedAt = now;
                 for (Proposal expiring : removeWaiting(proposal -> rule.expires(proposal.ticket, now))) {
-                    refused.add(refuse(expiring, tooLate(expiring.attempt, now)));
+                    refused.add(refuse(expiring, refusalOrDrop(expiring.attempt, now)));
                 }
             }
             commits.look(now, log.lastIndex(), log.commitIndex());
@@ -275,7 +275,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             }
             Proposal next = endWait(ticket);
             if (turn == OverloadRule.Turn.REFUSE) {
-                refuse(next, tooLate(next.attempt, now));
+                refuse(next, refusalOrDrop(next.attempt, now));
             } else {
                 underWay.add(next);
                 unapplied.add(next);

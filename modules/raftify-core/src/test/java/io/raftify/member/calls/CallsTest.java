@@ -149,6 +149,17 @@ class CallsTest {
         return Outcome.result("done".getBytes(StandardCharsets.UTF_8));
     }
 
+    @Test
+    void callsWithPriorityOrAShortTimeoutGetALookInEachRound() {
+        Calls.Call brief = (Calls.Call) propose(Duration.ofMillis(500));
+        Calls.Call renewal = (Calls.Call) calls.propose(new byte[] {1}, null, false, true, LONG);
+        Calls.Call ordinary = (Calls.Call) propose(LONG);
+
+        assertThat(brief.isPatient()).isFalse();
+        assertThat(renewal.isPatient()).isFalse();
+        assertThat(ordinary.isPatient()).isTrue();
+    }
+
     private static void assertDone(CompletableFuture<byte[]> call) throws Exception {
         assertThat(call.get(10, TimeUnit.SECONDS)).asString().isEqualTo("done");
     }
