@@ -111,11 +111,10 @@ public final class ClientBenchmark {
         }
     }
 
-    /** Raises the format level first, which stays low if a member was late for the first command. */
     private static void setKeyRetention(BeanCluster cluster, Duration retention) throws Exception {
+        cluster.upgradeFormat();
         cluster.leader().run(host -> {
             Duration timeout = Duration.ofSeconds(30);
-            host.node().upgradeFormat(timeout).join();
             host.node()
                     .setKeyPolicy(new KeyPolicy(retention, retention, KeyPolicy.DEFAULT.budgetBytes()), timeout)
                     .join();

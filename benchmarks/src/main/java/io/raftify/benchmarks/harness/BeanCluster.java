@@ -47,6 +47,11 @@ public final class BeanCluster implements Target, AutoCloseable {
         awaitServing();
     }
 
+    /** Raises the format level, which stays low if a member was late for the first command. */
+    public void upgradeFormat() throws Exception {
+        leader().run(host -> host.node().upgradeFormat(Duration.ofSeconds(30)).join());
+    }
+
     /** Returns once the new member votes and serves. */
     public HostProcess join() throws Exception {
         addresses.add(Ports.nextAddress());

@@ -27,13 +27,14 @@ public final class PostgresServers implements AutoCloseable {
     private final Path programs;
     private final Path directory;
     private final String password = UUID.randomUUID().toString();
-    private final List<Process> servers = new ArrayList<>();
+    private final ServerProcesses servers;
     private final List<Connection> connections = new ArrayList<>();
     private String primaryPort = "";
 
     public PostgresServers(Path programs, Settings settings) {
         this.programs = programs;
         directory = settings.work().resolve("postgresql");
+        servers = new ServerProcesses("PostgreSQL", directory);
     }
 
     /** The directory of the server's programs: on the PATH, or where Debian installs them. */
@@ -62,7 +63,8 @@ public final class PostgresServers implements AutoCloseable {
         String port = serve("n0");
         Await.until("PostgreSQL to start", () -> {
             requireRunning();
-            return launch("pg_isready", "-h", "127.0.0.1", "-p", port).waitFor() == 0;
+            Process probe = servers.launch(command("pg_isready", "-h", "127.0.0.1", "-p", port));
+            return probe.waitFor() == 0;
         });
         for (String standby : List.of("n1", "n2")) {
             complete(
@@ -112,7 +114,7 @@ public final class PostgresServers implements AutoCloseable {
     /** Returns the server's port. */
     private String serve(String data) throws IOException {
         String port = Ports.nextAddress().replaceFirst(".*:", "");
-        servers.add(launch(
+        servers.serve(command(
                 "postgres",
                 "-D",
                 data,
@@ -130,7 +132,7 @@ public final class PostgresServers implements AutoCloseable {
     }
 
     /** PostgreSQL refuses to run as root, so root runs it as {@code nobody}. */
-    private Process launch(String program, String... arguments) throws IOException {
+    private ProcessBuilder command(String program, String... arguments) {
         List<String> command = new ArrayList<>(
                 ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
         command.add(programs.resolve(program).toAbsolutePath().toString());
@@ -138,34 +140,26 @@ public final class PostgresServers implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
         builder.environment().put("PGPASSWORD", password);
-        return builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log()))
-                .start();
+        return builder;
     }
 
     private void complete(String program, String... arguments) throws Exception {
-        Process process = launch(program, arguments);
+        Process process = servers.launch(command(program, arguments));
         if (!process.waitFor(5, TimeUnit.MINUTES) || process.exitValue() != 0) {
-            throw new IOException(program + " failed. See " + log());
+            throw new IOException(program + " failed. See " + servers.log());
         }
     }
 
     public void requireRunning() throws IOException {
-        if (!servers.stream().allMatch(Process::isAlive)) {
-            throw new IOException("PostgreSQL exited. See " + log());
-        }
-    }
-
-    private File log() {
-        return new File(directory + ".log");
+        servers.requireRunning();
     }
 
     /** Processor time that the servers have used. */
     public Duration cpu() {
-        return servers.stream()
+        return servers.all().stream()
                 .flatMap(Process::children)
                 .map(child -> child.info().totalCpuDuration().orElse(Duration.ZERO))
-                .reduce(Target.cpuOf(servers.stream()), Duration::plus);
+                .reduce(Target.cpuOf(servers.all().stream()), Duration::plus);
     }
 
     /** Shuts down in order, since a killed server leaves its shared memory behind. */
@@ -174,7 +168,7 @@ public final class PostgresServers implements AutoCloseable {
         for (Connection connection : connections) {
             connection.close();
         }
-        for (Process server : servers) {
+        for (Process server : servers.all()) {
             server.destroy();
             if (!server.waitFor(1, TimeUnit.MINUTES)) {
                 server.destroyForcibly();

@@ -27,7 +27,7 @@ public final class RedisServers implements AutoCloseable {
     private final List<String> options;
     private final Path directory;
     private final String password = UUID.randomUUID().toString();
-    private final List<Process> servers = new ArrayList<>();
+    private final ServerProcesses servers;
     private final List<Integer> ports = new ArrayList<>();
     private final List<Jedis> connections = new ArrayList<>();
 
@@ -36,6 +36,7 @@ public final class RedisServers implements AutoCloseable {
         this.program = program;
         this.options = options;
         this.directory = directory;
+        this.servers = new ServerProcesses("Redis", directory);
     }
 
     /** The server's program on the PATH. */
@@ -52,7 +53,7 @@ public final class RedisServers implements AutoCloseable {
         for (int replica = 0; replica < REPLICAS; replica++) {
             serve(List.of("--replicaof", HOST, ports.get(0).toString()));
         }
-        Await.until("two replicas of Redis; see " + log(), () -> {
+        Await.until("two replicas of Redis; see " + servers.log(), () -> {
             requireRunning();
             try (Jedis primary = open(ports.get(0))) {
                 return primary.info("replication")
@@ -67,18 +68,14 @@ public final class RedisServers implements AutoCloseable {
     }
 
     private void serve(List<String> role) throws IOException {
-        Path data = Files.createDirectories(directory.resolve("n" + servers.size()));
+        Path data = Files.createDirectories(directory.resolve("n" + ports.size()));
         int port = Ports.next();
         List<String> command = new ArrayList<>(List.of(program.toString(), "--bind", HOST, "--port", "" + port));
         command.addAll(List.of("--requirepass", password, "--masterauth", password));
         command.addAll(options);
         command.addAll(role);
         ports.add(port);
-        servers.add(new ProcessBuilder(command)
-                .directory(data.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log()))
-                .start());
+        servers.serve(new ProcessBuilder(command).directory(data.toFile()));
     }
 
     /** Connects to the primary. {@link #close} closes the connection. */
@@ -112,24 +109,18 @@ public final class RedisServers implements AutoCloseable {
     }
 
     public void requireRunning() throws IOException {
-        if (!servers.stream().allMatch(Process::isAlive)) {
-            throw new IOException("Redis exited. See " + log());
-        }
-    }
-
-    private File log() {
-        return new File(directory + ".log");
+        servers.requireRunning();
     }
 
     /** Processor time that the servers have used, without the child processes that write their snapshots. */
     public Duration cpu() {
-        return Target.cpuOf(servers.stream());
+        return Target.cpuOf(servers.all().stream());
     }
 
     @Override
     public void close() throws IOException {
         connections.forEach(Jedis::close);
-        for (Process server : servers) {
+        for (Process server : servers.all()) {
             server.descendants().forEach(ProcessHandle::destroyForcibly);
             server.destroyForcibly().onExit().orTimeout(1, TimeUnit.MINUTES).join();
         }

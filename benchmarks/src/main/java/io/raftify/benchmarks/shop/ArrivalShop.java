@@ -45,12 +45,9 @@ final class ArrivalShop implements AutoCloseable {
 
     void start() throws Exception {
         cluster.start(MEMBERS);
+        cluster.upgradeFormat();
         int size = orders.size();
-        cluster.leader().run(host -> {
-            // The level stays low if a member was late for the first command.
-            host.node().upgradeFormat(Duration.ofSeconds(30)).join();
-            host.inBatches(0, size, host.bean(Shop.class)::open);
-        });
+        cluster.leader().run(host -> host.inBatches(0, size, host.bean(Shop.class)::open));
     }
 
     /** These callers wait for their answers, so they cannot overload members that are still cold. */

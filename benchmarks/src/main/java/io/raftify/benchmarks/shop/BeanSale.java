@@ -41,9 +41,7 @@ final class BeanSale implements ShopSystem {
     @Override
     public void start() throws Exception {
         cluster.start(3);
-        // The level stays low if a member was late for the first command.
-        cluster.leader()
-                .run(host -> host.node().upgradeFormat(Duration.ofSeconds(30)).join());
+        cluster.upgradeFormat();
     }
 
     @Override

@@ -76,9 +76,7 @@ final class BeanShop implements ShopSystem {
     @Override
     public void start() throws Exception {
         cluster.start(3);
-        // The level stays low if a member was late for the first command.
-        cluster.leader()
-                .run(host -> host.node().upgradeFormat(Duration.ofSeconds(30)).join());
+        cluster.upgradeFormat();
         RandomOrders source = orders;
         List<Job> all = jobs;
         cluster.leader().run(host -> load(host, all, source));

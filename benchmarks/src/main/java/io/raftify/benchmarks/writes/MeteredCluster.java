@@ -7,7 +7,6 @@ import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.harness.Work;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,11 +29,8 @@ final class MeteredCluster implements AutoCloseable {
         cluster = new BeanCluster(name, Tally.class, classPath, settings, memberProperties(services));
         cluster.start(services.size());
         int counters = settings.entries();
-        cluster.leader().run(host -> {
-            host.inBatches(0, counters, host.bean(Tally.class)::fill);
-            // The level stays low if a member was late for the first command.
-            host.node().upgradeFormat(Duration.ofSeconds(30)).join();
-        });
+        cluster.leader().run(host -> host.inBatches(0, counters, host.bean(Tally.class)::fill));
+        cluster.upgradeFormat();
         List<String> arguments = List.of(
                 Tally.class.getName(),
                 "--raftify.client.members=" + String.join(",", services),
