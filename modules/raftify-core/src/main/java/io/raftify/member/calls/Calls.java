@@ -77,6 +77,8 @@ public final class Calls {
     private static final String CROWDED =
             "it has waited behind too many open commands of this member. Retry later, or reduce the load";
 
+    private static final String DEADLINE_PASSED = "its deadline passed";
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Puts an entry into the log here, and tells what became of it. */
@@ -464,6 +466,7 @@ public final class Calls {
             if (OverloadRule.isAlmostOver(begun, deadline, System.nanoTime()) && hasWaitedForRoom()) {
                 abandon("its time is almost over");
             }
+            endIfLookIsLate();
             ProposedEntry sending = beginAttempt(leader);
             if (sending == null) {
                 done.run();
@@ -564,6 +567,18 @@ public final class Calls {
             } else {
                 tryAgain(leader, outcome.reason());
             }
+            endIfLookIsLate();
+        }
+
+        /** A patient call can get its look after its deadline. Until then, it must not be sent, or hold up the commands behind it. */
+        private void endIfLookIsLate() {
+            if (isPatient() && System.nanoTime() - deadline >= 0) {
+                Outbox.Slot position = slot;
+                if (position != null) {
+                    outbox.passOnProbe(position);
+                }
+                abandon(DEADLINE_PASSED);
+            }
         }
 
         private synchronized int countTransportFailure() {
@@ -656,7 +671,7 @@ public final class Calls {
         @Override
         public void look(long now) {
             if (now - deadline >= 0) {
-                abandon("its deadline passed");
+                abandon(DEADLINE_PASSED);
                 return;
             }
             String alone = lostMajority.refusal(begun, now);

@@ -30,7 +30,7 @@ final class Outbox {
     private static final long MAX_OPEN_BYTES = 56L << 20;
 
     /** A probe counts as taken if the leader has not turned it down within this time. Its result can take much longer. */
-    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Sends one command. */
     interface Sender {
@@ -137,6 +137,11 @@ final class Outbox {
             waiting.remove(slot);
         }
         endProbe(slot);
+    }
+
+    /** The command ends without an answer. If it is the probe, the next command has to be one. */
+    synchronized void passOnProbe(Slot slot) {
+        needsProbe |= slot.equals(probe);
     }
 
     private void endProbe(Slot slot) {

@@ -160,6 +160,50 @@ class CallsTest {
         assertThat(ordinary.isPatient()).isTrue();
     }
 
+    @Test
+    void aCallWhoseAttemptEndsAfterItsDeadlineDoesNotWaitForALook() throws Exception {
+        holdTheClock();
+        // The first call of a JVM loads classes, which must not use up the short timeout.
+        CompletableFuture<byte[]> unused = propose(LONG);
+        next().answer(done());
+        CompletableFuture<byte[]> call = propose(Duration.ofSeconds(1));
+        Sent attempt = next();
+        Thread.sleep(1_000);
+
+        attempt.fail(CallFailure.Kind.TIMED_OUT);
+
+        assertThat(call).isDone();
+        assertThatThrownBy(call::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @Test
+    void aCallThatHasExpiredBeforeItsLookIsNotSentAndTheNextOneIsTheProbe() throws Exception {
+        holdTheClock();
+        leader.set(null);
+        CompletableFuture<byte[]> expired = propose(Duration.ofSeconds(1));
+        CompletableFuture<byte[]> probe = propose(LONG);
+        Thread.sleep(1_000);
+        leader.set("n3");
+
+        long began = System.nanoTime();
+        CompletableFuture<byte[]> last = propose(LONG);
+        boolean probeIsOpen = System.nanoTime() - began < Outbox.PROBE_NANOS;
+
+        assertThat(expired).isDone();
+        assertThatThrownBy(expired::join).hasCauseInstanceOf(NoLeaderException.class);
+        // A probe counts as taken after a while, so a machine that stalls here may send both commands.
+        assertThat(sent).hasSizeBetween(1, probeIsOpen ? 1 : 2);
+        next().answer(done());
+        next().answer(done());
+        assertThat(probe).isCompleted();
+        assertThat(last).isCompleted();
+    }
+
+    /** Keeps all looks away until the end of the test. */
+    private void holdTheClock() {
+        var unused = clock.submit(() -> new CompletableFuture<>().get());
+    }
+
     private static void assertDone(CompletableFuture<byte[]> call) throws Exception {
         assertThat(call.get(10, TimeUnit.SECONDS)).asString().isEqualTo("done");
     }
