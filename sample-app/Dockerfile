@@ -10,10 +10,8 @@ COPY --from=jar /jar/layers/dependencies/ ./
 COPY --from=jar /jar/layers/spring-boot-loader/ ./
 COPY --from=jar /jar/layers/snapshot-dependencies/ ./
 COPY --from=jar /jar/layers/application/ ./
-# The training run exits before its member starts. See docs/startup.md.
-RUN java -XX:AOTCacheOutput=application.aot -Xlog:aot=error -Dspring.context.exit=onRefresh -jar application.jar \
-      --raftify.standalone=true --raftify.data-dir=/tmp/training \
-    && rm -rf /tmp/training
+# The training run sells seats on three members on loopback, and deletes their data. See docs/startup.md.
+RUN java -cp application.jar io.raftify.sample.training.TrainingRun application.jar application.aot
 RUN mkdir /data && chown 10001:10001 /data
 USER 10001:10001
 VOLUME /data

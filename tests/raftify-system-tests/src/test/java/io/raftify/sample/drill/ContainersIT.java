@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,29 @@ class ContainersIT {
             plain.start();
 
             assertThat(client(plain.nodes().get(0)).ready()).isTrue();
+        }
+    }
+
+    @Test
+    void theCacheOfTheImageHasTheClassesOfACommand() {
+        AtomicReference<String> loaded = new AtomicReference<>("");
+        try (RaftClusterContainer logging = new RaftClusterContainer(SampleImage.IMAGE)
+                .withNodes(1)
+                .withExposedPorts(8080)
+                .withEnv("JAVA_TOOL_OPTIONS", "-Xlog:class+load")
+                .withLogConsumer(line -> {
+                    if (line.getUtf8String().contains("io.raftify.member.calls.Calls$Call source:")) {
+                        loaded.set(line.getUtf8String());
+                    }
+                })
+                .withStartupTimeout(PATIENCE)) {
+            logging.start();
+            BoxOfficeClient client = client(logging.nodes().get(0));
+
+            await().atMost(PATIENCE).until(() -> client.sell(new Seat(1, 1), "first", "first") instanceof Answer.Sold);
+
+            await().atMost(PATIENCE).until(() -> !loaded.get().isEmpty());
+            assertThat(loaded.get()).contains("source: shared objects file");
         }
     }
 
