@@ -44,11 +44,16 @@ final class TrainingRun {
 
     private void start(Path jar, Path cache, Path data) throws IOException {
         List<Integer> ports = freePorts(2 * MEMBERS);
-        List<String> properties = new ArrayList<>();
-        properties.add("--raftify.data-dir=" + data.resolve("${raftify.node-id}"));
+        List<String> peers = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            properties.add("--raftify.cluster.peers." + id(i) + "=127.0.0.1:" + ports.get(MEMBERS + i));
+            peers.add(id(i) + "=127.0.0.1:" + ports.get(MEMBERS + i));
         }
+        // These values replace any real cluster that the packaged configuration describes.
+        List<String> properties = List.of(
+                "--raftify.data-dir=" + data.resolve("${raftify.node-id}"),
+                "--raftify.cluster.peers=" + String.join(",", peers),
+                "--raftify.client.members=",
+                "--raftify.backup.location=");
         for (int i = 0; i < MEMBERS; i++) {
             List<String> options = i == 0 ? List.of("-XX:AOTCacheOutput=" + cache, "-Xlog:aot=error") : List.of();
             members.add(new TrainingMember(id(i), ports.get(i), jar, options, properties));
