@@ -151,12 +151,6 @@ public final class Calls {
         return new CallerSession(new CommandId.Session(applied.getAsLong(), RANDOM.nextLong()));
     }
 
-    private void answeredIn(CallerSession answering, CommandId id) {
-        if (answering.answered(id)) {
-            awaitingLastCall.add(answering);
-        }
-    }
-
     private CallerSession session() {
         CallerSession ending = awaitingLastCall.poll();
         if (ending != null) {
@@ -328,6 +322,22 @@ public final class Calls {
         return rejected;
     }
 
+    /** Whether the members have applied the entry, and keep this outcome in its session. */
+    private static boolean isKeptByMembers(Outcome.Kind kind) {
+        return switch (kind) {
+            case RESULT, NOT_KEPT, RESOLVED, KEY_REUSED, KEYS_FULL, SESSION_EXPIRED -> true;
+            case FORGOTTEN,
+                    UNKNOWN,
+                    NOT_TAKEN,
+                    KEY_EXPIRED,
+                    OVERLOADED,
+                    DISK_FULL,
+                    UNSUPPORTED,
+                    UNSUPPORTED_FOR_NOW,
+                    TOO_LARGE -> false;
+        };
+    }
+
     private static Outcome read(String leader, @Nullable ByteString answer, @Nullable CallFailure failure) {
         if (answer == null) {
             boolean sent = failure == null || failure.kind() != CallFailure.Kind.NOT_SENT;
@@ -373,7 +383,7 @@ public final class Calls {
         /** How many members have been sent the entry and have not answered yet. */
         private int unanswered;
 
-        /** Whether an answer was lost, so that the entry may be in the log whatever others say. */
+        /** Whether an answer was lost or came from the log, so that the entry may be in the log whatever others say. */
         private boolean maybeInLog;
 
         private int attempts;
@@ -503,15 +513,23 @@ public final class Calls {
         }
 
         /** Its name was given to it, and goes to nobody. */
-        private synchronized void neverBegun() {
-            answeredIn(session, id);
+        private void neverBegun() {
+            endInSession();
+        }
+
+        /** Its outcome is known. */
+        private synchronized void endInSession() {
+            boolean lastCallIsDue = isMaybeInLog() ? session.answered(id) : session.refused(id);
+            if (lastCallIsDue) {
+                awaitingLastCall.add(session);
+            }
         }
 
         private void answered(String by, Outcome outcome, @Nullable CallFailure failure) {
             synchronized (this) {
                 unanswered--;
                 // The deadline can end the call before this answer does.
-                maybeInLog |= outcome.kind() == Outcome.Kind.RESULT || outcome.kind() == Outcome.Kind.NOT_KEPT;
+                maybeInLog |= isKeptByMembers(outcome.kind());
                 if (over) {
                     // A call with priority can end at its commit. The next ones must not be rejected unnoticed as well.
                     if (priority && outcome.kind() == Outcome.Kind.FORGOTTEN) {
@@ -790,7 +808,7 @@ public final class Calls {
                 }
                 over = true;
                 if (outcomeKnown) {
-                    answeredIn(session, id);
+                    endInSession();
                 } else {
                     // Members keep what became of it until somebody asks.
                     session.retire();

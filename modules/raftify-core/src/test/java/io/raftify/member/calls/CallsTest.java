@@ -57,6 +57,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a command's caller learns, whatever becomes of the calls to the leader; and how many there may be. */
 @Timeout(60)
@@ -819,6 +821,78 @@ class CallsTest {
         assertThat(last.getTag()).isEqualTo(entries.get(0).getTag());
         assertThat(last.getAnsweredBelow()).isEqualTo(last.getSequence()).isGreaterThan(50_000);
         assertThat(entries.get(60_001).getTag()).isNotEqualTo(last.getTag());
+    }
+
+    @Test
+    @Tag("extended")
+    void refusedCallsDoNotRetireTheirSession() {
+        assertThat(sessionsUsedBehindAWaitingCall(Kind.OVERLOADED)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @Tag("extended")
+    @EnumSource(names = {"KEYS_FULL", "KEY_REUSED", "RESOLVED", "SESSION_EXPIRED"})
+    void rejectionsThatMembersKeepRetireTheirSession(Kind kept) {
+        assertThat(sessionsUsedBehindAWaitingCall(kept)).isEqualTo(2);
+    }
+
+    private int sessionsUsedBehindAWaitingCall(Kind answerToLaterCalls) {
+        leader.set("n1");
+        Set<Long> sessions = new HashSet<>();
+        Calls onLeader = calls(settings(), (attempt, ended) -> {
+            if (!sessions.isEmpty()) {
+                ended.accept(Outcome.of(answerToLaterCalls));
+            }
+            sessions.add(attempt.entry().fields().getTag());
+        });
+        assertThat(onLeader.propose(new byte[] {1}, null, Duration.ofHours(1))).isNotDone();
+        for (int i = 0; i < 50_100; i++) {
+            assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1)))
+                    .isCompletedExceptionally();
+        }
+        return sessions.size();
+    }
+
+    @Test
+    @Tag("extended")
+    void refusedCallsDoNotUseUpTheLastCallOfARetiredSession() {
+        leader.set("n1");
+        List<Entry> applied = new ArrayList<>();
+        List<Runnable> answerToFirst = new ArrayList<>();
+        AtomicBoolean refusing = new AtomicBoolean();
+        Calls onLeader = calls(settings().maxPendingBytes(100), (attempt, ended) -> {
+            if (refusing.get()) {
+                ended.accept(Outcome.of(Kind.OVERLOADED));
+                return;
+            }
+            applied.add(attempt.entry().fields());
+            if (attempt.entry().fields().getCommand().byteAt(0) == 1) {
+                answerToFirst.add(() -> ended.accept(Outcome.result(new byte[0])));
+            } else {
+                ended.accept(Outcome.result(new byte[0]));
+            }
+        });
+        assertThat(onLeader.propose(new byte[] {1}, null, Duration.ofHours(1))).isNotDone();
+        for (int i = 0; i < 60_000; i++) {
+            assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1)))
+                    .isCompleted();
+        }
+        assertThat(onLeader.propose(new byte[] {1}, null, Duration.ofHours(1))).isNotDone();
+        answerToFirst.get(0).run();
+
+        // The member refuses the first of these calls, and the leader the second.
+        assertThat(onLeader.propose(new byte[200], null, Duration.ofHours(1))).isCompletedExceptionally();
+        refusing.set(true);
+        assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1))).isCompletedExceptionally();
+        refusing.set(false);
+        applied.subList(1, applied.size()).clear();
+        assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1))).isCompleted();
+        assertThat(onLeader.propose(new byte[] {2}, null, Duration.ofHours(1))).isCompleted();
+
+        Entry last = applied.get(1);
+        assertThat(last.getTag()).isEqualTo(applied.get(0).getTag());
+        assertThat(last.getAnsweredBelow()).isEqualTo(last.getSequence());
+        assertThat(applied.get(2).getTag()).isNotEqualTo(last.getTag());
     }
 
     /** Answers what there is an answer for; the rest is up to the test. */
