@@ -110,6 +110,7 @@ class MemberConfiguration {
         if (stepAsideAfter != null) {
             node.stepAsideAfter(stepAsideAfter);
         }
+        node.takeTurns(properties.proposal().takeTurns());
         format.applyTo(node, Compatibility.of(context.getEnvironment()));
         TransportSecurity security = settings.security();
         if (security != null) {

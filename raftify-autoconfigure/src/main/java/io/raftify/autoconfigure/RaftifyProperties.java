@@ -72,6 +72,8 @@ record RaftifyProperties(
      *     declared atomic are rolled back.
      * @param sendTransientFields Whether an argument that is sent as an object graph, such as one with an EnumSet, keeps the values
      *     of its transient fields. They are then stored in the log. Set it on members and clients.
+     * @param takeTurns Whether the senders take turns under overload while this member leads. With 'false', commands keep the order
+     *     of their arrival, so one sender's batch can make the calls of all others late.
      */
     record Proposal(
             @DefaultValue("5s") Duration timeout,
@@ -79,7 +81,8 @@ record RaftifyProperties(
             @DefaultValue("64MB") DataSize maxPendingBytes,
             @DefaultValue("1MB") DataSize maxSize,
             @Nullable Boolean atomic,
-            @DefaultValue("false") boolean sendTransientFields) {}
+            @DefaultValue("false") boolean sendTransientFields,
+            @DefaultValue("true") boolean takeTurns) {}
 
     /** @param timeout Time by which a query answers or fails, beside the time its own method takes. */
     record Read(@DefaultValue("5s") Duration timeout) {}

@@ -96,7 +96,7 @@ class GiftCards {
     @ReplicatedCommand("cards.close")
     public Instant close(@IdempotencyKey String notice, String card, CommandContext context) {
         Instant end = context.time().plus(Duration.ofDays(30));
-        context.scheduleAt("cards.expire", card, end);
+        context.scheduleAt("cards.expire", card, end.plusSeconds(5));
         return end;
     }
 

@@ -56,7 +56,7 @@ class GiftCardsTests {
         cards.issue("c5", 100);
         cards.close("notice-1", "c5", null);
 
-        time.advance(Duration.ofDays(30));
+        time.advance(Duration.ofDays(30).plusSeconds(5));
         time.awaitTimers();
 
         assertThat(cards.balance("c5")).isZero();

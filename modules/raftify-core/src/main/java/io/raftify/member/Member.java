@@ -92,6 +92,7 @@ final class Member implements RaftNode {
     private volatile int formatLimit = Integer.MAX_VALUE;
 
     private volatile Timing timing;
+    private volatile boolean mayTakeTurns = true;
 
     private RepairSettings repairSettings = RepairSettings.MANUAL;
 
@@ -124,8 +125,8 @@ final class Member implements RaftNode {
         this.timing = Timing.of(settings.electionTimeout());
         this.restore = new StartupRestore(settings, parts.transports(), parts.engines());
         this.runs = new MemberRuns(setup, failStop, (store, ofRun) -> {
-            RunningMember member =
-                    new RunningMember(setup.with(restore.effectiveSettings()), store, ofRun, formatLimit, timing);
+            RunningMember member = new RunningMember(
+                    setup.with(restore.effectiveSettings()), store, ofRun, formatLimit, timing, mayTakeTurns);
             formatLevel = member.format()::level;
             return member;
         });
@@ -441,6 +442,14 @@ final class Member implements RaftNode {
             throw new IllegalStateException("Set the time after which a leader steps aside before the member starts");
         }
         timing = timing.withFirstPatience(patience);
+    }
+
+    @Override
+    public synchronized void takeTurns(boolean enabled) {
+        if (used) {
+            throw new IllegalStateException("Set whether the senders take turns before the member starts");
+        }
+        mayTakeTurns = enabled;
     }
 
     /** Of what is longer than any clock here can count, as much as it can. */

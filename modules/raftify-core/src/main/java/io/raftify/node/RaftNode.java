@@ -337,6 +337,15 @@ public interface RaftNode extends AutoCloseable {
     default void stepAsideAfter(Duration patience) {}
 
     /**
+     * Sets whether the senders take turns under overload while this member leads, which is the default. With {@code false}, commands enter
+     * the log in the order of their arrival, so one sender's batch can make the calls of all others late. Call it before {@link #start()}.
+     * The default implementation does nothing.
+     *
+     * @since 0.1.0
+     */
+    default void takeTurns(boolean enabled) {}
+
+    /**
      * Dangers and advice that {@link #status()} does not show, each with its cause and the action to take. The keys
      * are the names of the health details. No I/O; callable in every state.
      */

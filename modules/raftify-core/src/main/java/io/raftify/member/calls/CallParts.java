@@ -32,7 +32,12 @@ public record CallParts(
         Demand readDemand) {
 
     public static CallParts create(
-            MemberContext context, Consensus consensus, ApplyParts apply, PeerParts peers, int formatLimit) {
+            MemberContext context,
+            Consensus consensus,
+            ApplyParts apply,
+            PeerParts peers,
+            int formatLimit,
+            boolean mayTakeTurns) {
         String self = context.self();
         ExecutorService asking = MemberThreads.lane(self + "-reads");
         LostMajority lostMajority = new LostMajority(self, context.settings().noMajorityTimeout());
@@ -47,7 +52,8 @@ public record CallParts(
                 apply.applier().referee().workload(),
                 pending,
                 refusals,
-                System::nanoTime);
+                System::nanoTime,
+                mayTakeTurns);
         apply.applier().work().reportTo(queue);
         Intake own = new Intake(queue, consensus);
         Calls commands = new Calls(

@@ -85,6 +85,7 @@ final class OverloadRule {
     }
 
     private final CommitTime commits;
+    private final boolean mayTakeTurns;
     private final Map<String, WorkEstimate> estimates = new HashMap<>();
     private final WorkEstimate withoutCommand = new WorkEstimate(0);
 
@@ -106,8 +107,10 @@ final class OverloadRule {
     private long workOnBacklog;
     private long lastRefusalAt;
 
-    OverloadRule(CommitTime commits, long now) {
+    /** @param mayTakeTurns false if entries always enter the log in the order of their arrival */
+    OverloadRule(CommitTime commits, boolean mayTakeTurns, long now) {
         this.commits = commits;
+        this.mayTakeTurns = mayTakeTurns;
         this.lastRunAt = now;
     }
 
@@ -148,7 +151,9 @@ final class OverloadRule {
         if (!seemsLate(ticket, Ahead.ADMITTED, now)) {
             return;
         }
-        boolean needsTurns = isConfirmedLate(ticket, Ahead.ADMITTED, now) && !seemsLate(ticket, Ahead.UNAVOIDABLE, now);
+        boolean needsTurns = mayTakeTurns
+                && isConfirmedLate(ticket, Ahead.ADMITTED, now)
+                && !seemsLate(ticket, Ahead.UNAVOIDABLE, now);
         if (needsTurns) {
             queues.takeTurns(now);
         }
@@ -387,6 +392,6 @@ final class OverloadRule {
     }
 
     private WorkEstimate estimateOf(Kind kind) {
-        return estimates.computeIfAbsent(kind.name(), name -> new WorkEstimate(UNKNOWN_WORK));
+        return estimates.computeIfAbsent(kind.name(), name -> WorkEstimate.guess(UNKNOWN_WORK));
     }
 }

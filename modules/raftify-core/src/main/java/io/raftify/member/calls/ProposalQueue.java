@@ -94,14 +94,20 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
     private boolean watched;
     private long searchedAt;
 
-    ProposalQueue(Log log, WorkReferee workload, Pending pending, Refusals refusals, LongSupplier clock) {
+    ProposalQueue(
+            Log log,
+            WorkReferee workload,
+            Pending pending,
+            Refusals refusals,
+            LongSupplier clock,
+            boolean mayTakeTurns) {
         this.log = log;
         this.workload = workload;
         this.pending = pending;
         this.refusals = refusals;
         this.clock = clock;
         this.searchedAt = clock.getAsLong();
-        this.rule = new OverloadRule(commits, searchedAt);
+        this.rule = new OverloadRule(commits, mayTakeTurns, searchedAt);
     }
 
     @Override

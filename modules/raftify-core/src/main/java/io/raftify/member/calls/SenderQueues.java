@@ -27,6 +27,9 @@ final class SenderQueues {
     /** After one very slow run, a queue waits only until each other queue has had this much work. */
     private static final long LARGEST_DEBT = TimeUnit.SECONDS.toNanos(1);
 
+    /** After many charges that were too high, the other queues wait only until that queue has had this much work. */
+    private static final long LARGEST_CREDIT = TimeUnit.SECONDS.toNanos(1);
+
     /** The entries of one sender. */
     static final class Queue {
 
@@ -135,7 +138,9 @@ final class SenderQueues {
         endWait(ticket);
         if (takingTurns) {
             level = Math.max(level, ticket.queue.charged);
-            ticket.charge = Math.min((long) ticket.estimate.current().mean(), LARGEST_CHARGE);
+            WorkEstimate estimate = ticket.estimate.current();
+            // By a low guess, hundreds of costly commands would enter the log in one turn.
+            ticket.charge = estimate.isGuess() ? LARGEST_CHARGE : Math.min((long) estimate.mean(), LARGEST_CHARGE);
             ticket.queue.charged += ticket.charge;
         }
     }
@@ -143,7 +148,8 @@ final class SenderQueues {
     /** Replaces the entry's charge with its real work. */
     void ran(Ticket ticket, long work) {
         if (ticket.charge != Ticket.NOT_CHARGED) {
-            ticket.queue.charged = Math.min(ticket.queue.charged + work - ticket.charge, level + LARGEST_DEBT);
+            long corrected = ticket.queue.charged + work - ticket.charge;
+            ticket.queue.charged = Math.max(level - LARGEST_CREDIT, Math.min(corrected, level + LARGEST_DEBT));
         }
     }
 

@@ -21,6 +21,7 @@ final class WorkEstimate {
     private final RecentMean runs;
     private final long[] recentRuns = new long[RECENT_RUNS];
     private int nextRun;
+    private boolean guessed;
     private int lateRuns;
     private long lastLateRunAt;
 
@@ -34,8 +35,16 @@ final class WorkEstimate {
         Arrays.fill(recentRuns, initial);
     }
 
+    /** For a command that has never run. */
+    static WorkEstimate guess(long work) {
+        WorkEstimate estimate = new WorkEstimate(work);
+        estimate.guessed = true;
+        return estimate;
+    }
+
     /** @param late whether this run was so long that its caller has left meanwhile */
     void add(long period, long work, boolean late, long now) {
+        guessed = false;
         runs.add(period, (double) work, 1);
         recentRuns[nextRun] = work;
         nextRun = (nextRun + 1) % RECENT_RUNS;
@@ -45,6 +54,10 @@ final class WorkEstimate {
         } else {
             lateRuns = 0;
         }
+    }
+
+    boolean isGuess() {
+        return guessed;
     }
 
     double mean() {

@@ -125,7 +125,13 @@ public final class RunningMember implements Replica, PeerRules {
     private boolean ended;
     private volatile boolean caughtUp;
 
-    public RunningMember(MemberSetup setup, MemberStore store, FailStop failStop, int formatLimit, Timing timing) {
+    public RunningMember(
+            MemberSetup setup,
+            MemberStore store,
+            FailStop failStop,
+            int formatLimit,
+            Timing timing,
+            boolean mayTakeTurns) {
         this.settings = setup.settings();
         this.self = settings.nodeId();
         this.store = store;
@@ -155,7 +161,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.snapshots = apply.createSnapshots(context, consensus);
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
-        this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
+        this.calls = CallParts.create(context, consensus, apply, peers, formatLimit, mayTakeTurns);
         this.progress = new ProgressWatch(
                 context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());

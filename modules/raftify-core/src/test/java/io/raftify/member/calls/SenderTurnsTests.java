@@ -171,6 +171,95 @@ class SenderTurnsTests {
         assertThat(rows).allMatch(row -> row.endedAt < late.endedAt);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void timerOvertakesAWaitingPaymentOnlyIfTheSendersMayTakeTurns(boolean mayTakeTurns) {
+        useLeaderThat(mayTakeTurns);
+        leader.call("a", "row", 100 * MILLI, TIMEOUT);
+        leader.run(SECOND);
+        load.batch("a", 120, row -> 100 * MILLI, 30 * SECOND);
+        Call payment = leader.call("a", "pay", MILLI, 30 * SECOND);
+        leader.run(3 * SECOND);
+        leader.call("b", LOCK, MILLI, TIMEOUT);
+        leader.run(2 * SECOND);
+
+        Call expiry = leader.call(TIMER, MILLI, TIMEOUT);
+        load.finish();
+
+        assertThat(payment.succeeded()).isTrue();
+        assertThat(expiry.endedAt < payment.endedAt).isEqualTo(mayTakeTurns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lock, 4, true", "lock, 4, false", "order, 10, true", "order, 10, false"})
+    void batchLosesRowsToLaterTimersOnlyIfTheSendersMayTakeTurns(String command, int callers, boolean mayTakeTurns) {
+        useLeaderThat(mayTakeTurns);
+        leader.call("a", "row", 100 * MILLI, TIMEOUT);
+        leader.run(SECOND);
+        List<Call> rows = load.batch("a", 210, row -> 100 * MILLI, 30 * SECOND);
+        leader.run(SECOND);
+        load.timers(200, 100 * MILLI);
+        leader.run(SECOND);
+
+        load.threads(callers, 100 * MILLI, 30, () -> leader.call("b", command, MILLI, TIMEOUT));
+        load.finish();
+
+        assertThat(rows.stream().allMatch(Call::succeeded)).isEqualTo(!mayTakeTurns);
+    }
+
+    @Test
+    void withoutTurnsAllSendersKeepTheOrderOfArrivalAndLateCallsAreRefused() {
+        useLeaderThat(false);
+        List.of("a", LEADER, CLIENT).forEach(sender -> load.flood(sender, 2, 20));
+        load.atRate(5, 20, () -> leader.call(TIMER, MILLI, TIMEOUT));
+        load.atRate(1, 20, () -> leader.call("b", LOCK, MILLI, SECOND));
+        load.finish();
+
+        assertThat(leader.logged())
+                .isEqualTo(leader.calls.stream().filter(call -> call.applied).toList());
+        assertThat(usefulWork(leader.calls, SETTLED, 20 * SECOND)).isGreaterThan(0.9);
+    }
+
+    private void useLeaderThat(boolean mayTakeTurns) {
+        leader = new SimulatedLeader(10_000, Long.MAX_VALUE, mayTakeTurns);
+        load = new SimulatedLoad(leader);
+    }
+
+    @Test
+    void timersThatHaveNeverRunGetOnlyTheirShareBesideAnImport() {
+        leader.call("a", "row", 10 * MILLI, TIMEOUT);
+        leader.run(SECOND);
+        List<Call> rows = load.batch("a", 2_100, row -> 10 * MILLI, 30 * SECOND);
+        leader.run(SECOND);
+        load.timers(700, 30 * MILLI);
+        leader.run(2 * SECOND);
+
+        Call order = leader.call("b", "order", MILLI, TIMEOUT);
+        load.finish();
+
+        assertAllSucceed(rows);
+        assertThat(rows).allMatch(row -> row.endedAt - row.begunAt < 26 * SECOND);
+        assertThat(order.succeeded()).isTrue();
+    }
+
+    @Test
+    void cheapCommandThatHasNeverRunSavesUpNoShareFromItsCorrectedCharges() {
+        leader.call("a", "row", 10 * MILLI, TIMEOUT);
+        leader.run(SECOND);
+        load.batch("a", 400, row -> 10 * MILLI, 30 * SECOND);
+        leader.run(2 * SECOND);
+        leader.call("b", "order", MILLI, 2 * SECOND);
+        // The turns have begun, and all rows are in the log. So the new command is the only one that waits.
+        leader.run(1_500 * MILLI);
+
+        load.atRate(4_000, 20, () -> leader.call("c", "new", MILLI, 90 * SECOND));
+        leader.run(2 * SECOND);
+        List<Call> orders = load.atRate(10, 10, () -> leader.call("b", "order", MILLI, TIMEOUT));
+        load.finish();
+
+        assertAllSucceed(orders);
+    }
+
     @Test
     void callsKeepTheirOrderWithinAQueue() {
         long seed = Long.getLong("raftify.test.seed", 1);

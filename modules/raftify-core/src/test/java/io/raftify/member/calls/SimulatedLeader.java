@@ -106,11 +106,15 @@ class SimulatedLeader implements ProposalQueue.Log, WorkReferee {
     }
 
     SimulatedLeader(int maxPending, long maxPendingBytes) {
+        this(maxPending, maxPendingBytes, true);
+    }
+
+    SimulatedLeader(int maxPending, long maxPendingBytes, boolean mayTakeTurns) {
         gate = new PendingGate(maxPending, maxPendingBytes);
         // The simulation takes the place of the timer.
         ScheduledExecutorService stopped = Executors.newSingleThreadScheduledExecutor();
         stopped.shutdown();
-        queue = new ProposalQueue(this, this, new Pending(stopped), refusals, () -> now);
+        queue = new ProposalQueue(this, this, new Pending(stopped), refusals, () -> now, mayTakeTurns);
         look();
     }
 
