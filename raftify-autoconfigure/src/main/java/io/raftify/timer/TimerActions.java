@@ -122,6 +122,8 @@ final class TimerActions {
                     : notFound(retry, task);
         } catch (RaftException failure) {
             response = failed(failure);
+        } catch (IllegalArgumentException refused) {
+            response = problem(400, String.valueOf(refused.getMessage()));
         }
         audit.put("status", response.getStatus());
         events.publishEvent(new AuditApplicationEvent(operator, "RAFT_OPERATION", audit));

@@ -246,9 +246,11 @@ public final class PendingTimers {
      * Deletes a pending timer or effect, or a dead letter. An attempt that is running continues.
      *
      * @return false if the key has none
+     * @throws IllegalArgumentException if the task sends a journal
      * @since 0.1.0
      */
     public boolean cancel(String task, String key) {
+        handlers().checkCancel(task);
         return operations(task).decide(task, key, false);
     }
 

@@ -43,6 +43,7 @@ import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.HeldEvents;
 import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.journal.Journals;
 import io.raftify.replication.lost.CopyWatch;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
@@ -209,7 +210,8 @@ final class ReplicationParts {
     /** Finds and analyzes the beans, and announces them to the other members. Calls are accepted from then on. */
     void start() {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
-        BeanCatalog.Contents found = discovery.discover(deployments.isEnabled());
+        Journals journals = new Journals(beanFactory, tasks, remote.get() != null);
+        BeanCatalog.Contents found = discovery.discover(deployments.isEnabled(), journals::connect);
         retired = RetiredBeans.of(beanFactory, found.beans());
 
         gate.blockingQueries().jobsWithToken(discovery.jobsWithToken());

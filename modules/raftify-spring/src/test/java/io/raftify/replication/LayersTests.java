@@ -66,7 +66,7 @@ class LayersTests {
             Set.of("outcome", "events", "lost"),
             Set.of("replay"),
             Set.of("apply"),
-            Set.of("call"),
+            Set.of("call", "journal"),
             Set.of("client", "remote"),
             Set.of(ENTRY_POINTS));
 

@@ -10,6 +10,7 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
+import io.raftify.replication.journal.OptionalReceivers;
 import io.raftify.replication.lost.CopyWatch;
 import io.raftify.test.network.InProcessNetwork;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ final class BeanContext implements AutoCloseable {
         LostChanges.watchByDefault(context.getEnvironment());
         context.register(ReplicationConfiguration.class);
         components.forEach(context::register);
+        context.registerBean(OptionalReceivers.class);
         context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, PATIENCE, PATIENCE));
         context.registerBean(
                 ReplicatedStateMachine.class, () -> new ReplicatedStateMachine(context.getBean(ReplicatedBeans.class)));

@@ -47,7 +47,8 @@ class StoredNamesTests {
             "io.raftify.replication.BulkImport",
             "io.raftify.replication.BulkProgress",
             "io.raftify.replication.StoredIndex",
-            "io.raftify.replication.StoredMap");
+            "io.raftify.replication.StoredMap",
+            "io.raftify.replication.journal.Journal$Position");
 
     private final Set<String> names = new TreeSet<>();
 

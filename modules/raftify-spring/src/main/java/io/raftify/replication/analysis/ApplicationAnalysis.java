@@ -86,6 +86,10 @@ public final class ApplicationAnalysis {
     private static final Pattern NAMES_TASK =
             Pattern.compile("io/raftify/annotation/CommandContext (schedule|scheduleAt|cancel)\\(");
 
+    private static final String JOURNAL = "io.raftify.replication.journal.Journal";
+
+    private static final Set<String> CHANGES_JOURNAL = Set.of("add", "continueAfter");
+
     private final ClassFiles files;
     private final Class<?> ownForm;
     private final List<Finding> findings = new ArrayList<>();
@@ -101,6 +105,7 @@ public final class ApplicationAnalysis {
     private Map<Class<?>, Set<String>> doubtfulProxyFields = Map.of();
     private List<Setting> settingsOfCommands = List.of();
     private Map<Field, String> transientReads = Map.of();
+    private Set<Method> unfitForJournals = Set.of();
     private @Nullable Set<Field> fieldsOfOtherCode;
 
     /** @param ownForm the interface of beans that serialize themselves */
@@ -138,6 +143,7 @@ public final class ApplicationAnalysis {
             addNestedCalls(commands, rules.inCommands(), rules.inputs());
             transientReads = new TransientReads(commands).find();
             findings.addAll(NestedAtomicRule.check(commands));
+            unfitForJournals = findUnfitForJournals(commands, entries);
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),
@@ -191,6 +197,27 @@ public final class ApplicationAnalysis {
                 tasks.putIfAbsent(task, call.place());
             }
         });
+    }
+
+    private static Set<Method> findUnfitForJournals(Reach commands, Map<Signature, Method> entries) {
+        List<Site> changes = commands.calls()
+                .filter(call -> changesJournal(commands, call))
+                .map(Site.class::cast)
+                .toList();
+        Set<Method> unfit = new HashSet<>(commandsThatRun(changes, commands, entries));
+        for (Application.Bean bean : commands.application().replicatedBeans()) {
+            unfit.removeIf(command -> bean.atomicity().get(command) == Application.Atomicity.DECLARED);
+        }
+        return unfit;
+    }
+
+    private static boolean changesJournal(Reach commands, Call call) {
+        Signature called = commands.signature(call);
+        return called != null
+                && CHANGES_JOURNAL.contains(call.name())
+                && call.descriptor().contains("Lio/raftify/annotation/CommandContext;)")
+                && Classes.withSupertypes(called.owner())
+                        .anyMatch(type -> type.getName().equals(JOURNAL));
     }
 
     /** The commands that run one of the instructions. */
@@ -309,6 +336,11 @@ public final class ApplicationAnalysis {
     /** As {@link #proxyFields()}, also in methods that may never run. */
     public Map<Class<?>, Set<String>> doubtfulProxyFields() {
         return doubtfulProxyFields;
+    }
+
+    /** The commands and timers that can change a journal, but do not declare {@code atomic = true}. */
+    public Set<Method> unfitForJournals() {
+        return unfitForJournals;
     }
 
     /** The constant names that commands pass to {@code schedule} or {@code cancel}, each with one such place. */

@@ -144,7 +144,7 @@ public final class CommandApplication {
 
     private byte[] withEffects(Prepared command, AppliedContext context) throws ThrownException {
         CommandEffects effects = context.effects();
-        effects.begin(command.method(), timers);
+        effects.begin(command.method(), command.atomic(), timers);
         if (!timers.admit(command.method(), command.arguments(), context)) {
             timerSkipped.run();
             return encode(command, null);

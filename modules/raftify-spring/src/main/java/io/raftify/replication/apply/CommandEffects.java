@@ -16,19 +16,24 @@ public final class CommandEffects {
 
     private final List<Object> events = new ArrayList<>();
 
-    private record Running(TimerAccess access, ReplicatedMethod command) {}
+    private record Running(TimerAccess access, ReplicatedMethod command, boolean atomic) {}
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
     private CborCommandCodec.ResultCheck resultCheck = CborCommandCodec.ResultCheck.EXACT;
 
-    void begin(ReplicatedMethod command, TimerAccess access) {
-        running = new Running(access, command);
+    void begin(ReplicatedMethod command, boolean atomic, TimerAccess access) {
+        running = new Running(access, command, atomic);
     }
 
     /** The outermost command. */
     public ReplicatedMethod command() {
         return Objects.requireNonNull(running).command();
+    }
+
+    /** Whether the log entry says that the outermost command is atomic, whatever this build declares. */
+    public boolean isAtomic() {
+        return Objects.requireNonNull(running).atomic();
     }
 
     TimerChanges timers() {

@@ -37,6 +37,7 @@ public final class CallRules {
                     "The " + command
                             + " is a @ReplicatedTimer, which only runs when it is due. Schedule it in a command with CommandContext.schedule.");
         }
+        tasks.checkCaller(command);
         afterApply.beforeProposal(command);
         if (transactions != null) {
             transactions.beforeProposal(command);

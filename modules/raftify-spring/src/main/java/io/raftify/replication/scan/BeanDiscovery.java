@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,11 +101,12 @@ public final class BeanDiscovery {
      * Finds the beans and the task handlers, and registers the beans' state.
      *
      * @param standbys whether this member stands by if its build computes another state than the leader's
+     * @param addTasks gets the beans, and adds the effects that raftify itself runs for them
      * @throws ReplicatedBeanException if a bean cannot be replicated as it stands
      */
-    public BeanCatalog.Contents discover(boolean standbys) {
+    public BeanCatalog.Contents discover(boolean standbys, Consumer<Collection<ReplicatedBean>> addTasks) {
         ModelCheck.checkConverters(beanFactory);
-        BeanCatalog.Contents found = find(standbys);
+        BeanCatalog.Contents found = find(standbys, addTasks);
         Map<String, ReplicatedBean> byName = new TreeMap<>();
         found.beans().forEach(bean -> byName.put(bean.name(), bean));
         proxied.refuseAllBut(found.beans().stream().map(ReplicatedBean::target).toList(), byName.keySet());
@@ -118,7 +120,7 @@ public final class BeanDiscovery {
         return found;
     }
 
-    private BeanCatalog.Contents find(boolean standbys) {
+    private BeanCatalog.Contents find(boolean standbys, Consumer<Collection<ReplicatedBean>> addTasks) {
         BeanCatalog.Contents found = new BeanCatalog.Contents();
         ApplicationAnalysis analysis = new ApplicationAnalysis(files, StreamedState.class);
         BytecodeCheck bytecode = new BytecodeCheck(analysis, this::checkSkipped);
@@ -164,6 +166,7 @@ public final class BeanDiscovery {
             jobsWithToken = JobsWithToken.find(beanFactory, types, objects, files);
         });
         refusals.throwIfAny();
+        addTasks.accept(found.beans());
         new TransientCheck(analysis.transientReads(), codecs)
                 .adviceFor(found.commands())
                 .forEach(state.graphs().inexact()::add);

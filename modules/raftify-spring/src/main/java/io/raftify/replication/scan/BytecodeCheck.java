@@ -9,6 +9,7 @@ import io.raftify.replication.analysis.Inspection;
 import io.raftify.replication.analysis.Inspection.Refusal;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +84,7 @@ final class BytecodeCheck {
                         "Mark a field of an entity that starts as null or zero, and compute it on first use."));
             }
         }
+        beans.forEach(bean -> refuseUnfitForJournals(bean, refusals));
         for (Finding write : analysis.findings()) {
             for (ReplicatedBean bean : beans) {
                 if (write.problem().kind() == Deterministic.Kind.UNREPLICATED
@@ -96,6 +98,18 @@ final class BytecodeCheck {
                             bean.commands().keySet().iterator().next(),
                             " " + write.text()));
                 }
+            }
+        }
+    }
+
+    private void refuseUnfitForJournals(ReplicatedBean bean, Refusals refusals) {
+        for (Method command : bean.commands().keySet()) {
+            if (analysis.unfitForJournals().contains(command)) {
+                refusals.add(new CheckedBean(bean.name(), bean.type())
+                        .refused(
+                                command,
+                                "The method can change a journal, but does not declare that it is atomic. After an exception, the receiver would get a part of its entries.",
+                                "Add atomic = true to its annotation."));
             }
         }
     }

@@ -10,7 +10,7 @@ import org.springframework.util.ClassUtils;
  * Knows the mocks that a test put in the place of beans. They are what the test makes of them and have nothing to replicate, though
  * their class may be the bean's own.
  */
-final class Mocks {
+public final class Mocks {
 
     private static final Logger log = LoggerFactory.getLogger(Mocks.class);
 
@@ -20,7 +20,7 @@ final class Mocks {
     private Mocks() {}
 
     /** A spy is none: it has the bean's state and does what the bean does. */
-    static boolean isMock(Object object) {
+    public static boolean isMock(Object object) {
         if (!POSSIBLE) {
             return false;
         }

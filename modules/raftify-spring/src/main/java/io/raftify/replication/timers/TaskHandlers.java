@@ -21,6 +21,7 @@ import io.raftify.replication.wire.Schedule;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -56,6 +58,7 @@ public final class TaskHandlers {
     private final Map<String, Effect> effects = new HashMap<>();
     private final Map<String, Schedule> schedules = new TreeMap<>();
     private final Map<String, Long> maxPending = new HashMap<>();
+    private final List<OwnEffect> ownEffects = new ArrayList<>();
     private final TimerTable table;
     private final TaskLimits limits;
 
@@ -102,6 +105,39 @@ public final class TaskHandlers {
                 throw nameTaken(bean, method, declared.value(), other.owner().name());
             }
         });
+    }
+
+    /** @param owner the bean that errors name */
+    public void addOwn(CheckedBean owner, OwnEffect own) {
+        Method run = ClassUtils.getMethod(OwnEffect.class, "run", String.class);
+        checkName(owner, run, own.task());
+        Effect effect = new Effect(own.task(), owner, own, run, own.timeout(), 1, false, true, Effect.UNLIMITED);
+        Effect other = effects.put(own.task(), effect);
+        if (other != null) {
+            throw nameTaken(owner, run, own.task(), other.owner().name());
+        }
+        maxPending.put(own.task(), own.maxPending());
+        ownEffects.add(own);
+    }
+
+    /** Throws if the command is reserved for an effect that the current thread does not run. */
+    public void checkCaller(ReplicatedMethod command) {
+        for (OwnEffect own : ownEffects) {
+            if (own.reservedCommand().equals(command.command()) && !own.task().equals(EffectThread.currentTask())) {
+                throw new IllegalStateException("Not proposed: only raftify's effect '" + own.task() + "' may call the "
+                        + command + ". Remove this call.");
+            }
+        }
+    }
+
+    /** Throws if an operator must not cancel the rows of the task. */
+    public void checkCancel(String task) {
+        for (OwnEffect own : ownEffects) {
+            if (own.task().equals(task)) {
+                throw new IllegalArgumentException(
+                        "The effect '" + task + "' was not cancelled, because " + own.reasonAgainstCancelling() + ".");
+            }
+        }
     }
 
     /** Gives the stand-in each of the tasks that is neither an effect, nor a timer or another command of the beans. */

@@ -41,6 +41,11 @@ interface Entries extends SortedRows {
     /** Returns the previous value. */
     @Nullable Object remove(byte[] position);
 
+    /** Removes an entry, without any effect of its value on the command. */
+    default void discard(byte[] position) {
+        remove(position);
+    }
+
     void clear();
 
     long size();

@@ -157,6 +157,18 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
         return position == null ? null : (V) entries().remove(position);
     }
 
+    /**
+     * Removes an entry without deserializing its value. So the command has the same effect in a build whose constructor rejects that value.
+     *
+     * @since 0.1.0
+     */
+    public void discard(Object key) {
+        byte[] position = position(key);
+        if (position != null) {
+            entries().discard(position);
+        }
+    }
+
     @Override
     public boolean remove(@Nullable Object key, @Nullable Object value) {
         boolean found = holds(key, value);

@@ -99,10 +99,11 @@ public final class RejectedRows {
     }
 
     /** Keeps the table's count of rejected rows when a row is about to be overwritten or removed. */
-    void replacing(MapTable table, Entries.Row row) {
+    void replacing(MapTable table, byte[] position, byte[] bytes) {
         long before = table.rejected();
         if (before > 0
-                && (orNull(row::value) == null || orNull(() -> format.keys().decode(row.position())) == null)) {
+                && (orNull(() -> format.decode(bytes)) == null
+                        || orNull(() -> format.keys().decode(position)) == null)) {
             table.rejected(before - 1);
             changes.onRollback(() -> table.rejected(before));
         }

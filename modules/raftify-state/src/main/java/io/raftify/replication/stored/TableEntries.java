@@ -147,14 +147,29 @@ final class TableEntries implements Entries {
         return write(position, null);
     }
 
+    @Override
+    public void discard(byte[] position) {
+        changes.checkWrite(field);
+        TableRow row = get(position);
+        if (row != null) {
+            changes.countWrite(field, position, row.bytes);
+            replace(position, row, null);
+        }
+    }
+
     private @Nullable Object write(byte[] position, byte @Nullable [] after) {
         changes.checkWrite(field);
         TableRow row = get(position);
         Object previous = row == null ? null : rejected.previous(row);
         // A rollback keeps the bytes of a rejected row too.
         changes.countWrite(field, position, previous == null && row != null ? row.bytes : previous);
+        replace(position, row, after);
+        return previous;
+    }
+
+    private void replace(byte[] position, @Nullable TableRow row, byte @Nullable [] after) {
         if (row != null) {
-            rejected.replacing(table, row);
+            rejected.replacing(table, position, row.bytes);
         }
         byte[] before = row == null ? null : row.bytes;
         if (!Arrays.equals(before, after)) {
@@ -177,7 +192,6 @@ final class TableEntries implements Entries {
                 throw changes.failed(field, halfway);
             }
         }
-        return previous;
     }
 
     @Override

@@ -1,0 +1,153 @@
+package io.raftify.replication.journal;
+
+import io.raftify.replication.journal.Journal.Batch;
+import io.raftify.replication.journal.Journal.Lack;
+import io.raftify.replication.journal.Journal.MismatchException;
+import io.raftify.replication.journal.Journal.Position;
+import io.raftify.replication.stored.BulkStep;
+import io.raftify.replication.timers.OwnEffect;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The effect that hands a journal's entries to its receiver. It calls both beans through their proxies. */
+@NullMarked
+final class JournalSender<E> implements OwnEffect {
+
+    /** An attempt begins no further batch after this time. */
+    private static final Duration ATTEMPT = Duration.ofSeconds(5);
+
+    /** Lets entries gather for the next batch, because each attempt costs a transaction and two log entries. */
+    private static final long PAUSE_MILLIS = 50;
+
+    private final String name;
+    private final Journal<E> journal;
+    private final JournalReceiver<E> receiver;
+    private final long keepMillis;
+    private volatile @Nullable String mismatch;
+
+    /** @param name of the journal's bean */
+    JournalSender(String name, JournalReceiver<E> receiver) {
+        this.name = name;
+        this.journal = receiver.journal();
+        this.receiver = receiver;
+        this.keepMillis = receiver.keep().toMillis();
+    }
+
+    @Override
+    public String task() {
+        return SendTask.nameFor(name);
+    }
+
+    @Override
+    public String reservedCommand() {
+        return name + ".sent";
+    }
+
+    @Override
+    public Duration timeout() {
+        return receiver.timeout().plus(ATTEMPT);
+    }
+
+    @Override
+    public long maxPending() {
+        return SendTask.maxPendingFor(receiver.maxUnsent());
+    }
+
+    @Override
+    public String reasonAgainstCancelling() {
+        return "the entries of the journal '" + name + "' would wait unnoticed. Repair its receiver, and then run"
+                + " 'raftify timers retry --task " + task() + " --all-failed'";
+    }
+
+    /** Why the last attempt on this member has found that the receiver cannot continue; null if it can. */
+    @Nullable String mismatch() {
+        return mismatch;
+    }
+
+    @Override
+    public void run(String key) throws Exception {
+        long start = System.nanoTime();
+        Position position = position();
+        while (true) {
+            Lack<E> lack = lackAt(position);
+            Batch<E> batch = lack.batch();
+            if (lack.wentBack()) {
+                // Otherwise the entries would count as sent for as long as storing them fails.
+                await(journal.sent(batch.from(), keepMillis, key, null));
+            }
+            position = batch.entries().isEmpty() ? batch.from() : store(batch);
+            CompletableFuture<Void> recorded = record(position, batch.entries().size(), key);
+            if (!lack.hasMore() || System.nanoTime() - start > ATTEMPT.toNanos()) {
+                // Only the last command is awaited, because it makes up for any earlier one that has failed.
+                await(recorded);
+                if (!lack.hasMore() && !batch.entries().isEmpty()) {
+                    Thread.sleep(PAUSE_MILLIS);
+                }
+                return;
+            }
+        }
+    }
+
+    private Position position() throws Exception {
+        return Objects.requireNonNull(
+                receiver.position(),
+                () -> "The receiver of the journal '" + name + "' has no position. Begin with Position.START.");
+    }
+
+    private Lack<E> lackAt(Position position) throws Exception {
+        Lack<E> lack;
+        try {
+            lack = journal.after(position);
+        } catch (MismatchException maybeOutdated) {
+            // A former leader may lack entries that its successor has sent.
+            lack = confirmedLack();
+        }
+        mismatch = null;
+        return lack;
+    }
+
+    private Lack<E> confirmedLack() throws Exception {
+        Position position = position();
+        try {
+            return journal.confirmedAfter(position);
+        } catch (MismatchException confirmed) {
+            mismatch = confirmed.getMessage();
+            throw confirmed;
+        }
+    }
+
+    /** Returns the position that the receiver has read back, because a normal return of its method proves nothing. */
+    private Position store(Batch<E> batch) throws Exception {
+        receiver.store(batch);
+        Position stored = position();
+        // Another leader may have gone further.
+        if (!stored.equals(batch.to()) && stored.number() <= batch.to().number()) {
+            throw new IllegalStateException("The receiver of the journal '" + name + "' is at " + stored
+                    + " after it has stored the entries up to " + batch.to() + ". They stay, and are sent again."
+                    + " Commit batch.to() with the entries, do not mark the transaction as rollback-only,"
+                    + " and read the position from the primary, without a cache.");
+        }
+        return stored;
+    }
+
+    /** One command removes one step of old entries. A larger batch gets several commands, so that the removal keeps up. */
+    private CompletableFuture<Void> record(Position position, int entries, String key) {
+        for (int left = entries; left > BulkStep.MAX_ENTRIES; left -= BulkStep.MAX_ENTRIES) {
+            var unused = journal.sent(position, keepMillis, key, null);
+        }
+        return journal.sent(position, keepMillis, key, null);
+    }
+
+    /** The command's timeout bounds this wait. */
+    private static void await(CompletableFuture<Void> recorded) throws Exception {
+        try {
+            recorded.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof Exception cause ? cause : failed;
+        }
+    }
+}

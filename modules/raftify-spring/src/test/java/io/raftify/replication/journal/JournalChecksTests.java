@@ -1,0 +1,319 @@
+package io.raftify.replication.journal;
+
+import static io.raftify.replication.ReplicationTestSupport.context;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Formerly;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.annotation.ReplicatedTimer;
+import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.Transactions;
+import io.raftify.replication.journal.Journal.Batch;
+import io.raftify.replication.journal.Journal.Position;
+import io.raftify.testnode.SingleMemberNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** What the start refuses, and what a command may not do with a journal. */
+@NullMarked
+@Tag("extended")
+class JournalChecksTests {
+
+    @Component("notes")
+    static class Notes extends Journal<String> {}
+
+    @Component("memos")
+    @Formerly("notes")
+    static class RenamedNotes extends Notes {}
+
+    static class Receiver implements JournalReceiver<String> {
+
+        private final Notes notes;
+        private volatile Position position = Position.START;
+
+        Receiver(Notes notes) {
+            this.notes = notes;
+        }
+
+        @Override
+        public Journal<String> journal() {
+            return notes;
+        }
+
+        @Override
+        public Position position() {
+            return position;
+        }
+
+        @Override
+        public void store(Batch<String> batch) throws Exception {
+            position = batch.to();
+        }
+    }
+
+    static class SecondReceiver extends Receiver {
+        SecondReceiver(Notes notes) {
+            super(notes);
+        }
+    }
+
+    @Scope("prototype")
+    static class PrototypeReceiver extends Receiver {
+        PrototypeReceiver(Notes notes) {
+            super(notes);
+        }
+    }
+
+    static class LazyReceiver extends Receiver {
+        LazyReceiver(@Lazy Notes notes) {
+            super(notes);
+        }
+    }
+
+    static class AsyncReceiver extends Receiver {
+        AsyncReceiver(Notes notes) {
+            super(notes);
+        }
+
+        @Async
+        @Override
+        public void store(Batch<String> batch) throws Exception {
+            super.store(batch);
+        }
+    }
+
+    static class CommittingReceiver extends Receiver {
+        CommittingReceiver(Notes notes) {
+            super(notes);
+        }
+
+        @Override
+        @Transactional
+        public void store(Batch<String> batch) throws Exception {
+            super.store(batch);
+        }
+    }
+
+    static class RollingBackReceiver extends Receiver {
+        RollingBackReceiver(Notes notes) {
+            super(notes);
+        }
+
+        @Override
+        @Transactional(rollbackFor = Exception.class)
+        public void store(Batch<String> batch) throws Exception {
+            super.store(batch);
+        }
+    }
+
+    static class NegativeKeepReceiver extends Receiver {
+        NegativeKeepReceiver(Notes notes) {
+            super(notes);
+        }
+
+        @Override
+        public Duration keep() {
+            return Duration.ofSeconds(-1);
+        }
+    }
+
+    static Stream<Arguments> refusedContexts() {
+        return Stream.of(
+                Arguments.of("has no receiver", List.of(Notes.class)),
+                Arguments.of("already has the receiver", List.of(Notes.class, Receiver.class, SecondReceiver.class)),
+                Arguments.of("cannot be renamed", List.of(RenamedNotes.class, Receiver.class)),
+                Arguments.of("not a singleton", List.of(Notes.class, PrototypeReceiver.class)),
+                Arguments.of("without @Lazy", List.of(Notes.class, LazyReceiver.class)),
+                Arguments.of("Remove @Async", List.of(Notes.class, AsyncReceiver.class)),
+                Arguments.of("rollbackFor", List.of(Notes.class, CommittingReceiver.class, Transactions.class)),
+                Arguments.of("keep() returns PT-1S", List.of(Notes.class, NegativeKeepReceiver.class)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusedContexts")
+    void startRefusesAJournalThatCouldNotBeSent(String message, List<Class<?>> beans) {
+        context(beans.toArray(Class<?>[]::new))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(ReplicatedBeanException.class)
+                        .hasMessageContaining(message));
+    }
+
+    @Test
+    void startAcceptsATransactionThatAlwaysRollsBack() {
+        context(Notes.class, RollingBackReceiver.class, Transactions.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class Desk {
+
+        final Notes notes;
+
+        @ReplicatedState
+        private int written;
+
+        Desk(Notes notes) {
+            this.notes = notes;
+        }
+
+        @ReplicatedCommand(value = "desk.write", atomic = true)
+        public void write(String note, @Nullable CommandContext context) {
+            written++;
+            notes.add(note, context);
+        }
+
+        @ReplicatedCommand("desk.count")
+        public void count() {
+            written++;
+        }
+
+        @ReplicatedQuery
+        public int written() {
+            return written;
+        }
+    }
+
+    static class DirectDesk extends Desk {
+        DirectDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedCommand("desk.unfit")
+        public void unfit(CommandContext context) {
+            List.of("a", "b").forEach(note -> notes.add(note, context));
+        }
+    }
+
+    static class NestingDesk extends Desk {
+        NestingDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedCommand("desk.unfit")
+        public void unfit(CommandContext context) {
+            write("a", context);
+        }
+    }
+
+    static class TimerDesk extends Desk {
+        TimerDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedTimer("desk.unfit")
+        public void unfit(String key, CommandContext context) {
+            notes.add(key, context);
+        }
+    }
+
+    static class AdoptingDesk extends Desk {
+        AdoptingDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedCommand("desk.unfit")
+        public boolean unfit(Position to, CommandContext context) {
+            return notes.continueAfter(Position.START, to, to.number(), context);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {DirectDesk.class, NestingDesk.class, TimerDesk.class, AdoptingDesk.class})
+    void startRefusesAnOutermostCommandThatDoesNotDeclareThatItIsAtomic(Class<?> desk) {
+        for (boolean byProperty : List.of(false, true)) {
+            context(Notes.class, Receiver.class, desk)
+                    .withPropertyValues("raftify.proposal.atomic=" + byProperty)
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .hasMessageContainingAll("unfit", "Add atomic = true")
+                            .hasMessageNotContaining("count"));
+        }
+    }
+
+    /** The analysis does not follow reflection. */
+    static class ReflectingDesk extends Desk {
+        ReflectingDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedCommand("desk.hidden")
+        public void hidden(@Nullable CommandContext context) {
+            count();
+            ReflectionUtils.invokeMethod(
+                    ClassUtils.getMethod(Journal.class, "add", Object.class, CommandContext.class),
+                    notes,
+                    "a",
+                    context);
+        }
+    }
+
+    @Test
+    void callThatTheAnalysisCannotSeeThrowsUnlessItsEntryIsAtomic() {
+        context(Notes.class, Receiver.class, ReflectingDesk.class).run(context -> {
+            ReflectingDesk desk = context.getBean(ReflectingDesk.class);
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> desk.hidden(null))
+                    .withMessageContainingAll("'desk.hidden' is not atomic", "before this call remain");
+            assertThat(desk.written()).isEqualTo(1);
+            assertThat(context.getBean(Notes.class).lastNumber()).isZero();
+
+            desk.write("a", null);
+            assertThat(context.getBean(Notes.class).lastNumber()).isEqualTo(1);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void flagOfTheEntryDecidesWhateverTheApplyingMemberIsToldToDo(boolean entryIsAtomic) {
+        context(Notes.class, OptionalReceivers.class, ReflectingDesk.class)
+                .withPropertyValues("raftify.proposal.atomic=" + entryIsAtomic)
+                .run(proposer -> {
+                    var unused = catchThrowable(
+                            () -> proposer.getBean(ReflectingDesk.class).hidden(null));
+                    byte[] entry =
+                            proposer.getBean(SingleMemberNode.class).entries().get(0);
+
+                    context(Notes.class, OptionalReceivers.class, ReflectingDesk.class)
+                            .withPropertyValues("raftify.proposal.atomic=" + !entryIsAtomic)
+                            .run(other -> {
+                                other.getBean(SingleMemberNode.class)
+                                        .arrives(entry)
+                                        .join();
+
+                                assertThat(other.getBean(Notes.class).lastNumber())
+                                        .isEqualTo(entryIsAtomic ? 1 : 0);
+                            });
+                });
+    }
+
+    @Test
+    void onlyTheEffectMaySayThatEntriesAreSent() {
+        context(Notes.class, Receiver.class)
+                .run(context -> assertThat(context.getBean(Notes.class).sent(Position.START, 0, "0", null))
+                        .failsWithin(Duration.ofSeconds(30))
+                        .withThrowableThat()
+                        .withMessageContaining("only raftify's effect 'notes.send' may call"));
+    }
+}
