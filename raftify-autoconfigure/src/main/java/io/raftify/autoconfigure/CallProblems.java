@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 
 /**
  * Tells HTTP clients how a call of a command or a query ended, if it had no outcome. Without an order, and so behind the
- * application's own advice.
+ * application's own advice. Spring passes the outermost exception as {@code thrown}.
  */
 @RestControllerAdvice
 class CallProblems {
@@ -31,8 +31,9 @@ class CallProblems {
         this.includeMessage = includeMessage;
     }
 
-    @ExceptionHandler
-    ResponseEntity<ProblemDetail> rejected(ProposalRejectedException rejected) {
+    @ExceptionHandler(ProposalRejectedException.class)
+    ResponseEntity<ProblemDetail> rejected(ProposalRejectedException rejected, Throwable thrown) {
+        DeclaredStatus.leaveToSpring(thrown, rejected);
         if (rejected instanceof ProposalTooLargeException) {
             return refused(HttpStatus.CONTENT_TOO_LARGE, rejected);
         }
@@ -45,13 +46,15 @@ class CallProblems {
         return later("rejected", "Nothing was changed", rejected);
     }
 
-    @ExceptionHandler
-    ResponseEntity<ProblemDetail> unreadable(ReadUnavailableException unreadable) {
+    @ExceptionHandler(ReadUnavailableException.class)
+    ResponseEntity<ProblemDetail> unreadable(ReadUnavailableException unreadable, Throwable thrown) {
+        DeclaredStatus.leaveToSpring(thrown, unreadable);
         return later("read-unavailable", "Not readable now", unreadable);
     }
 
-    @ExceptionHandler
-    ResponseEntity<ProblemDetail> unknown(OutcomeUnknownException unknown) {
+    @ExceptionHandler(OutcomeUnknownException.class)
+    ResponseEntity<ProblemDetail> unknown(OutcomeUnknownException unknown, Throwable thrown) {
+        DeclaredStatus.leaveToSpring(thrown, unknown);
         ProblemDetail problem = problem(
                 HttpStatus.GATEWAY_TIMEOUT,
                 "outcome-unknown",

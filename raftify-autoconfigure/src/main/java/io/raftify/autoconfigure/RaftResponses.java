@@ -18,6 +18,9 @@ import org.springframework.http.ResponseEntity;
  * }
  * </pre>
  *
+ * <p>Spring then gives an exception that wraps a failed call to the handler for {@code Exception}. If no handler of the class matches
+ * the wrapper, the method above gets the cause. {@link #of} sees only that cause, and so ignores a status that the wrapper declares.
+ *
  * @since 0.1.0
  */
 public final class RaftResponses {
@@ -35,13 +38,13 @@ public final class RaftResponses {
      */
     public static ResponseEntity<ProblemDetail> of(RaftException failure) {
         if (failure instanceof ProposalRejectedException rejected) {
-            return PROBLEMS.rejected(rejected);
+            return PROBLEMS.rejected(rejected, failure);
         }
         if (failure instanceof ReadUnavailableException unreadable) {
-            return PROBLEMS.unreadable(unreadable);
+            return PROBLEMS.unreadable(unreadable, failure);
         }
         if (failure instanceof OutcomeUnknownException unknown) {
-            return PROBLEMS.unknown(unknown);
+            return PROBLEMS.unknown(unknown, failure);
         }
         throw failure;
     }
