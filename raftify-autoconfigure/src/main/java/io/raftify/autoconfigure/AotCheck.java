@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.check.AdvisoryCheck;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.springframework.core.env.Environment;
 final class AotCheck implements BeanFactoryInitializationAotProcessor {
 
     private static final String CLIENT = "raftify.client.members";
+    private static final String ENABLED = "raftify.enabled";
     private static final String COORDINATION = "raftify.service.coordination";
 
     /** The other properties only warn, because an application of preview 3 starts despite a change of them. */
@@ -44,7 +46,15 @@ final class AotCheck implements BeanFactoryInitializationAotProcessor {
 
     /** Called by the generated code. */
     static void compare(Environment environment, String name, boolean built) {
-        if (switches(environment).getOrDefault(name, built) == built) {
+        if (FATAL.contains(name)) {
+            reportChange(environment, name, built);
+        } else {
+            AdvisoryCheck.run("the property '" + name + "'", () -> reportChange(environment, name, built));
+        }
+    }
+
+    private static void reportChange(Environment environment, String name, boolean built) {
+        if (!switchNames(environment).contains(name) || isOn(environment, name) == built) {
             return;
         }
         String problem = "The property '%s' is %s, but was %s when Spring AOT fixed the beans of this application."
@@ -59,17 +69,21 @@ final class AotCheck implements BeanFactoryInitializationAotProcessor {
 
     private static Map<String, Boolean> switches(Environment environment) {
         Map<String, Boolean> switches = new LinkedHashMap<>();
-        boolean client = OnClientCondition.isClient(environment);
-        switches.put(CLIENT, client);
-        switches.put("raftify.enabled", isTrue(environment, "raftify.enabled", "true"));
-        if (!client) {
-            switches.put(COORDINATION, isTrue(environment, COORDINATION, "false"));
-            switches.put("raftify.service.enabled", isTrue(environment, "raftify.service.enabled", "false"));
-        }
+        switchNames(environment).forEach(name -> switches.put(name, isOn(environment, name)));
         return switches;
     }
 
-    private static boolean isTrue(Environment environment, String name, String byDefault) {
+    private static List<String> switchNames(Environment environment) {
+        return OnClientCondition.isClient(environment)
+                ? List.of(CLIENT, ENABLED)
+                : List.of(CLIENT, ENABLED, COORDINATION, "raftify.service.enabled");
+    }
+
+    private static boolean isOn(Environment environment, String name) {
+        if (name.equals(CLIENT)) {
+            return OnClientCondition.isClient(environment);
+        }
+        String byDefault = name.equals(ENABLED) ? "true" : "false";
         return environment.getProperty(name, byDefault).equalsIgnoreCase("true");
     }
 }

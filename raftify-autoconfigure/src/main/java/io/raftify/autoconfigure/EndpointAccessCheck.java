@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.actuate.RaftEndpoint;
+import io.raftify.check.AdvisoryCheck;
 import io.raftify.node.RaftNode;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +38,15 @@ final class EndpointAccessCheck implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        if (!AdvisoryCheck.run("the access to the endpoints", this::checkAll)) {
+            node.addWarning(
+                    "checkSkipped",
+                    () -> "The access to the endpoints was not checked, so an open one may go unnoticed."
+                            + " Fix the cause that the log names.");
+        }
+    }
+
+    private void checkAll() {
         context.getBeanProvider(EndpointAccessResolver.class).ifUnique(resolver -> {
             for (String id : exposedEndpoints()) {
                 switch (id) {

@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import io.raftify.actuate.Readiness;
+import io.raftify.check.AdvisoryCheck;
 import io.raftify.internal.StartupWait;
 import io.raftify.leadership.LeaderChanged;
 import io.raftify.leadership.MembersChanged;
@@ -78,7 +79,8 @@ final class MemberLifecycle
     public void start() {
         closeAfterAllOthers();
         log.info("{}", introduction());
-        JacksonVersionCheck.notice().ifPresent(log::warn);
+        AdvisoryCheck.run(
+                "the version of Jackson", () -> JacksonVersionCheck.notice().ifPresent(log::warn));
         node.addListener(new Events());
         history.start();
         node.start();

@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.check.AdvisoryCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.InitializingBean;
@@ -21,6 +22,10 @@ final class ObsoleteProperties implements InitializingBean {
 
     @Override
     public void afterPropertiesSet() {
+        AdvisoryCheck.run("the obsolete properties", this::report);
+    }
+
+    private void report() {
         if (Binder.get(environment).bind(GIVE_UP_AFTER, String.class).isBound()) {
             log.warn(
                     "The property '{}' is ignored: members no longer give up commands. Remove it. A command that runs"

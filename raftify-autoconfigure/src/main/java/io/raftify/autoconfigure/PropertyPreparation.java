@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.check.AdvisoryCheck;
 import io.raftify.node.StorageType;
 import io.raftify.replication.ReplicatedBeans;
 import java.util.Collection;
@@ -63,8 +64,9 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
                             + " Keep the file META-INF/spring-configuration-metadata.json of raftify-autoconfigure when you repackage it.";
             LoggerFactory.getLogger(PropertyPreparation.class).warn("{}", warning);
         }
-        new UnknownProperties(known, values).report();
-        OnClientCondition.reportConflict(environment);
+        AdvisoryCheck.run("the names of the properties", new UnknownProperties(known, values)::report);
+        AdvisoryCheck.run(
+                "whether a client has the settings of a member", () -> OnClientCondition.reportConflict(environment));
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
             requireEngine(beans.getBeanClassLoader());

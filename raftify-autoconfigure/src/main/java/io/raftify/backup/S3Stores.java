@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -27,7 +27,7 @@ final class S3Stores {
 
     private S3Stores() {}
 
-    static BackupStore open(String bucket, String prefix, BackupProperties.S3 properties, BeanFactory beans) {
+    static BackupStore open(String bucket, String prefix, BackupProperties.S3 properties, ListableBeanFactory beans) {
         // The application's client would ignore the endpoint, and send the backups to another server.
         S3Client shared = properties.endpoint().isEmpty() ? applicationClient(properties, beans) : null;
         if (shared != null) {
@@ -43,10 +43,10 @@ final class S3Stores {
         return new S3BackupStore(own, own::close, bucket, prefix, S3BackupStore.REQUEST_TIMEOUT);
     }
 
-    private static @Nullable S3Client applicationClient(BackupProperties.S3 properties, BeanFactory beans) {
-        ObjectProvider<S3Client> clients = beans.getBeanProvider(S3Client.class);
-        S3Client unique = clients.getIfUnique();
-        if (unique == null && clients.stream().findAny().isPresent()) {
+    private static @Nullable S3Client applicationClient(BackupProperties.S3 properties, ListableBeanFactory beans) {
+        S3Client unique = beans.getBeanProvider(S3Client.class).getIfUnique();
+        String[] names = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, S3Client.class, true, false);
+        if (unique == null && names.length > 1) {
             log.warn(
                     "Backups use a client with the AWS SDK's defaults, because there are several S3Client beans. To use one, mark it @Primary.");
         } else if (unique != null && (!properties.region().isEmpty() || properties.pathStyle())) {

@@ -1,6 +1,7 @@
 package io.raftify.service;
 
 import io.grpc.Server;
+import io.raftify.check.AdvisoryCheck;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -55,6 +56,10 @@ final class OpenServiceWarning implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
+        AdvisoryCheck.run("the access to the gRPC service", () -> check(event));
+    }
+
+    private void check(ApplicationEvent event) {
         if (event instanceof ContextRefreshedEvent refreshed) {
             if (context.equals(refreshed.getApplicationContext()) && rules.hasGrpcServlet()) {
                 checkServlet();

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -64,6 +67,29 @@ class EndpointAccessCheckTests {
                         assertThat(warning)
                                 .contains("because management." + settings.substring(0, settings.indexOf('=')));
                     }
+                });
+    }
+
+    @Test
+    void beanThatCannotBeCreatedSkipsTheCheckWithAWarning(CapturedOutput output) {
+        Supplier<WebEndpointsSupplier> broken = () -> {
+            throw new IllegalStateException("The database is not reachable yet.");
+        };
+        new WebApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        EndpointAutoConfiguration.class,
+                        RaftifyAutoConfiguration.class,
+                        RaftifyEndpointAutoConfiguration.class))
+                .withBean(WebEndpointsSupplier.class, broken, bean -> bean.setLazyInit(true))
+                .withPropertyValues(
+                        "raftify.node-id=n1",
+                        "raftify.storage.type=memory",
+                        "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one())
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    assertThat(context.getBean(RaftNode.class).warnings().get("checkSkipped"))
+                            .contains("access to the endpoints");
+                    assertThat(output.getAll()).contains("The database is not reachable yet.");
                 });
     }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.DigestUtils;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -144,6 +145,23 @@ class StrictS3Tests {
                     .satisfiesExactly(
                             line -> assertThat(line).contains("are ignored"),
                             line -> assertThat(line).contains("@Primary"));
+        }
+    }
+
+    /** No client here sends a request. */
+    @Test
+    void ambiguousClientsAreReportedWithoutBeingCreated() {
+        DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+        for (String name : List.of("first", "second")) {
+            beans.registerBeanDefinition(name, new RootBeanDefinition(S3Client.class, () -> {
+                throw new IllegalStateException("This client is not configured.");
+            }));
+        }
+        try (LoggedWarnings log = new LoggedWarnings(S3Stores.class)) {
+            S3Stores.open("bucket", "", new BackupProperties.S3("", SeaweedFs.REGION, false), beans)
+                    .close();
+
+            assertThat(log.lines()).singleElement().asString().contains("@Primary");
         }
     }
 

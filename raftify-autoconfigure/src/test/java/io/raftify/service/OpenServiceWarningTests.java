@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import io.raftify.transport.grpc.TestAuthority;
+import jakarta.servlet.Servlet;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /** Each member has no replicated bean, so its open port offers nothing. */
@@ -61,6 +63,14 @@ class OpenServiceWarningTests {
 
     @GlobalServerInterceptor
     static class GlobalInterceptor extends OwnInterceptor {}
+
+    static class BrokenServlet {
+        @Bean
+        @Lazy
+        Servlet reports() {
+            throw new IllegalStateException("The database is not reachable yet.");
+        }
+    }
 
     @BeforeAll
     static void createBundle(@TempDir Path directory) throws Exception {
@@ -99,6 +109,13 @@ class OpenServiceWarningTests {
         start(List.of(), Member.class, OwnInterceptor.class);
 
         assertThat(output.getAll()).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void beanThatCannotBeCreatedDoesNotStopTheStart(CapturedOutput output) {
+        start(List.of("address=127.0.0.1"), Member.class, BrokenServlet.class);
+
+        assertThat(output.getAll()).contains("could not check the access to the gRPC service", "not reachable yet");
     }
 
     private static void start(List<String> serverSettings, Class<?>... sources) {
