@@ -20,7 +20,9 @@ class DocumentedReleasesTests {
     /** The first seven digits also match every longer form of a hash. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641", "764bc21", "293261d", "2bec24e"
+            strings = {
+                "bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641", "764bc21", "293261d", "2bec24e",
+                "ed28f52"
             })
     void onlyTheListOfPreviewsNamesTheCommitOfARelease(String commit) throws IOException {
         Pattern hash = Pattern.compile(commit);
