@@ -21,10 +21,12 @@ record Release(String name, String revision, int formatLevel) {
     static final Release PREVIEW_7 = new Release("preview-7", "764bc216", 4);
     static final Release PREVIEW_8 = new Release("preview-8", "293261dc", 4);
     static final Release PREVIEW_9 = new Release("preview-9", "2bec24e1", 4);
+    static final Release PREVIEW_10 = new Release("preview-10", "ed28f52f", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
-        return List.of(PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7, PREVIEW_8, PREVIEW_9);
+        return List.of(
+                PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7, PREVIEW_8, PREVIEW_9, PREVIEW_10);
     }
 
     /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
