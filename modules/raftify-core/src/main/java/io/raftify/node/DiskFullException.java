@@ -7,6 +7,8 @@ package io.raftify.node;
  */
 public final class DiskFullException extends ProposalRejectedException {
 
+    private static final long serialVersionUID = 1553732809047054438L;
+
     public DiskFullException(String message) {
         super(message);
     }

@@ -7,6 +7,8 @@ package io.raftify.node;
  */
 public class IdempotencyKeyReusedException extends ProposalRejectedException {
 
+    private static final long serialVersionUID = 7216020621506727365L;
+
     public IdempotencyKeyReusedException(String message) {
         super(message);
     }

@@ -3,6 +3,8 @@ package io.raftify.node;
 /** A setting is missing, malformed or contradicts another. */
 public final class InvalidSettingException extends RaftException {
 
+    private static final long serialVersionUID = -2718658563439133381L;
+
     private final String setting;
 
     /**

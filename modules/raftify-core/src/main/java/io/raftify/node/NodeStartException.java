@@ -3,6 +3,8 @@ package io.raftify.node;
 /** A member could not start. {@link #reason()} says what kind of remedy helps; the message says what was found. */
 public final class NodeStartException extends RaftException {
 
+    private static final long serialVersionUID = 6459145906272691775L;
+
     /** What kept the member from starting. */
     public enum Reason {
         /** The data directory cannot be created or written. */

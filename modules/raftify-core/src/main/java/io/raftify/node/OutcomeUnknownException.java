@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutcomeUnknownException extends RaftException {
 
+    private static final long serialVersionUID = -2665345099999901543L;
+
     private final transient @Nullable Callable<@Nullable Object> question;
     private final @Nullable String commandId;
 

@@ -3,6 +3,8 @@ package io.raftify.node;
 /** Too many proposals are waiting, or the answer would come too late. Trying again after a pause may help; more load will not. */
 public final class OverloadedException extends ProposalRejectedException {
 
+    private static final long serialVersionUID = -8171999233101333355L;
+
     public OverloadedException(String message) {
         super(message);
     }

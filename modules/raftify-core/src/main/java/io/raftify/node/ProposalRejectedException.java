@@ -5,6 +5,8 @@ package io.raftify.node;
  */
 public class ProposalRejectedException extends RaftException {
 
+    private static final long serialVersionUID = -7302190201593484689L;
+
     public ProposalRejectedException(String message) {
         super(message);
     }

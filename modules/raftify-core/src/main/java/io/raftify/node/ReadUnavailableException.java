@@ -7,6 +7,8 @@ package io.raftify.node;
  */
 public final class ReadUnavailableException extends RaftException {
 
+    private static final long serialVersionUID = -6772630954291688067L;
+
     public ReadUnavailableException(String message) {
         super(message);
     }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class UnsupportedEntryException extends RuntimeException {
 
+    private static final long serialVersionUID = -3295806632054145108L;
+
     /** @param message what is not known, who wrote it, and what to deploy */
     public UnsupportedEntryException(String message) {
         super(message);

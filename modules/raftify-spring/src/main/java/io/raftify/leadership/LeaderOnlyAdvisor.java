@@ -18,6 +18,8 @@ import reactor.core.publisher.Mono;
 /** Stands before methods with {@link LeaderOnly}. */
 public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
 
+    private static final long serialVersionUID = -7223298296971941448L;
+
     /** Whether Spring's other advice expects a {@code Mono} from a suspend function. */
     private static final boolean COROUTINES_AS_MONO =
             ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", LeaderOnlyAdvisor.class.getClassLoader());

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteCommandException extends RuntimeException {
 
+    private static final long serialVersionUID = 1305524032186214833L;
+
     private final String command;
     private final String originalType;
     private final @Nullable String originalMessage;

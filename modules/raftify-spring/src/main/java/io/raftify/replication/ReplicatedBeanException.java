@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** A bean cannot be replicated as it stands. Thrown while the application starts, never later. */
 public final class ReplicatedBeanException extends RuntimeException {
 
+    private static final long serialVersionUID = 2097072583894489580L;
+
     private final String beanName;
     private final Class<?> beanClass;
     private final @Nullable Method method;

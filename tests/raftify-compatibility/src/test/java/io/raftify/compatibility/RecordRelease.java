@@ -42,6 +42,8 @@ class RecordRelease {
         Files.writeString(
                 baseline.resolve("contract.txt"),
                 String.join("\n", Contract.describe(api.keySet(), Path.of("contract"))) + "\n");
+        SerialVersions.write(baseline.resolve(SerialVersions.FILE), SerialVersions.neededByFiles(api.keySet()));
+        SerialSamples.write(baseline.resolve(SerialSamples.FILE));
         for (String store : Release.latest().stores()) {
             DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
             for (int level : Release.latest().tableLevels()) {

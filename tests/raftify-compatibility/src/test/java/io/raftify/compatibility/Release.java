@@ -75,6 +75,11 @@ record Release(String name, String revision, int formatLevel) {
         return all().indexOf(this) >= all().indexOf(PREVIEW_7);
     }
 
+    /** The serial versions of the supported classes are fixed since preview 10. */
+    boolean hasSerialForms() {
+        return all().indexOf(this) >= all().indexOf(PREVIEW_10);
+    }
+
     /** The format levels with tables that the release supports. */
     List<Integer> tableLevels() {
         return IntStream.rangeClosed(2, formatLevel).boxed().toList();
