@@ -10,8 +10,4 @@ public class ProposalRejectedException extends RaftException {
     public ProposalRejectedException(String message) {
         super(message);
     }
-
-    ProposalRejectedException(String message, boolean withStackTrace) {
-        super(message, withStackTrace);
-    }
 }

@@ -9,10 +9,6 @@ public abstract class RaftException extends RuntimeException {
         super(message);
     }
 
-    RaftException(String message, boolean withStackTrace) {
-        super(message, null, true, withStackTrace);
-    }
-
     protected RaftException(String message, Throwable cause) {
         super(message, cause);
     }
