@@ -3,12 +3,10 @@ package io.raftify.node;
 /** Anything the member reports to a caller. */
 public abstract class RaftException extends RuntimeException {
 
+    private static final long serialVersionUID = -4686655099682687574L;
+
     protected RaftException(String message) {
         super(message);
-    }
-
-    RaftException(String message, boolean withStackTrace) {
-        super(message, null, true, withStackTrace);
     }
 
     protected RaftException(String message, Throwable cause) {
