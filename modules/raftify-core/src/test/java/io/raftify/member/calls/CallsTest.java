@@ -749,14 +749,14 @@ class CallsTest {
     }
 
     @Test
-    void refusalForOverloadHasNoStackTraceButCanNameItsCaller() {
+    void refusalForOverloadHasOneFrameButCanNameItsCaller() {
         answers.add(Outcome.of(Kind.OVERLOADED, "too late"));
 
         Throwable refusal = propose(LONG).handle((result, failure) -> failure).join();
         refusal.addSuppressed(new IllegalStateException("called from here"));
 
         assertThat(refusal).isInstanceOf(OverloadedException.class).hasMessageContaining("too late");
-        assertThat(refusal.getStackTrace()).isEmpty();
+        assertThat(refusal.getStackTrace()).hasSize(1);
         assertThat(refusal.getSuppressed()).hasSize(1);
     }
 
