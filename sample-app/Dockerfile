@@ -20,4 +20,5 @@ ENV SERVER_ADDRESS=0.0.0.0
 # A short warm-up at the cost of peak throughput. For the reverse, set the variable to an empty value.
 ENV JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
 EXPOSE 8080 9090
-ENTRYPOINT ["java", "-XX:AOTCache=application.aot", "-jar", "application.jar"]
+# The cached adapters are machine code for the processor that has built the image.
+ENTRYPOINT ["java", "-XX:AOTCache=application.aot", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-jar", "application.jar"]
