@@ -93,12 +93,15 @@ public final class PostgresServers implements AutoCloseable {
         }
     }
 
+    /** Of the primary, with the credentials. */
+    public String url() {
+        return "jdbc:postgresql://127.0.0.1:" + primaryPort
+                + "/postgres?prepareThreshold=1&socketTimeout=60&user=postgres&password=" + password;
+    }
+
     /** Connects to the primary. {@link #close} closes the connection. */
     public Connection connect() throws SQLException {
-        Connection connection = DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + primaryPort + "/postgres?prepareThreshold=1&socketTimeout=60",
-                "postgres",
-                password);
+        Connection connection = DriverManager.getConnection(url());
         connections.add(connection);
         return connection;
     }

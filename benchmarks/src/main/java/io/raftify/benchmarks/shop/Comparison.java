@@ -79,6 +79,7 @@ final class Comparison {
             }
             Side.interleave(List.copyOf(sides.values()), settings, Duration.ZERO);
             for (ShopSystem system : systems) {
+                system.afterRounds();
                 audit(system);
             }
         } finally {

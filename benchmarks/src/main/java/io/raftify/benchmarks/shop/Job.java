@@ -14,7 +14,8 @@ enum Job {
     CHECKOUT("Checkout"),
     PAGE_HOT("Page of 100 hot customers"),
     PAGE_ALL("Page of all customers"),
-    SALE("Sale");
+    SALE("Sale"),
+    TRANSFER("Transfer");
 
     private static final int HOT_CUSTOMERS = 100;
 

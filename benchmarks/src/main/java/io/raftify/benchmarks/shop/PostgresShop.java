@@ -11,11 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import org.springframework.core.io.ClassPathResource;
 
 /** The shop on PostgreSQL. Callers run in this process, and share a pool of connections to the primary. */
@@ -23,21 +19,14 @@ final class PostgresShop implements ShopSystem {
 
     static final String NAME = "PostgreSQL";
 
-    /** The warm-up tries these for each job. Callers that compete for one row do best with few connections. */
-    private static final List<Integer> POOL_SIZES = List.of(2, 4, 8, 16, 32, 64);
-
-    /** A pool is tried for this part of a round. */
-    private static final int TRIAL_DIVISOR = 5;
-
     /** Only the callers have code to compile, so this part of a cluster's warm-up is enough. */
-    private static final int WARM_UP_DIVISOR = 3;
+    static final int WARM_UP_DIVISOR = 3;
 
     private final PostgresServers servers;
     private final List<Job> jobs;
     private final Settings settings;
     private final RandomOrders orders;
-    private final List<Connection> connections = new ArrayList<>();
-    private final Map<Job, Integer> bestPoolSizes = new EnumMap<>(Job.class);
+    private final PostgresPools pools = new PostgresPools();
     private Audit audit;
 
     PostgresShop(Path programs, Settings settings, Job... jobs) {
@@ -61,10 +50,8 @@ final class PostgresShop implements ShopSystem {
     @Override
     public void start() throws Exception {
         servers.start();
-        while (connections.size() < Collections.max(POOL_SIZES)) {
-            connections.add(servers.connect());
-        }
-        ShopClient client = clientWith(1);
+        pools.connect(servers);
+        ShopClient client = new JdbcClient(pools.ofSize(1));
         try (Connection connection = servers.connect();
                 Statement statement = connection.createStatement()) {
             String numbers = "generate_series(0, " + (orders.size() - 1) + ")";
@@ -85,40 +72,22 @@ final class PostgresShop implements ShopSystem {
     public void warmUp() throws Exception {
         alternateJobs(1, settings.warmUp().dividedBy(WARM_UP_DIVISOR), settings.time());
         for (Job job : jobs) {
-            findBestPool(job);
+            pools.findBest(job, settings.time(), (pool, time) -> runWith(pool, job, time));
         }
     }
 
-    private void findBestPool(Job job) throws Exception {
-        double bestRate = 0;
-        for (int size : POOL_SIZES) {
-            double rate = runWithPool(size, job, settings.time().dividedBy(TRIAL_DIVISOR))
-                    .throughput();
-            System.out.printf("%s, %s, %d connections: %,.0f calls/s%n", NAME, job.label, size, rate);
-            if (rate > bestRate) {
-                bestRate = rate;
-                bestPoolSizes.put(job, size);
-            }
-        }
-    }
-
-    /** Until the best pool is known, a job uses all connections, which warms up each of them. */
     int poolSize(Job job) {
-        return bestPoolSizes.getOrDefault(job, connections.size());
-    }
-
-    private ShopClient clientWith(int poolSize) {
-        return new JdbcClient(new JdbcPool(connections.subList(0, poolSize)));
+        return pools.sizeFor(job);
     }
 
     @Override
     public Measurement run(Job job, Duration time) throws Exception {
-        return runWithPool(poolSize(job), job, time);
+        return runWith(pools.ofSize(poolSize(job)), job, time);
     }
 
-    private Measurement runWithPool(int size, Job job, Duration time) throws Exception {
+    private Measurement runWith(JdbcPool pool, Job job, Duration time) throws Exception {
         servers.requireRunning();
-        ShopClient shop = clientWith(size);
+        ShopClient shop = new JdbcClient(pool);
         Measurement result =
                 Callers.start(settings.callers(), () -> shop.call(job, orders)).stopAfter(time);
         audit = audit.plus(job, result);
@@ -133,7 +102,7 @@ final class PostgresShop implements ShopSystem {
 
     @Override
     public void audit() {
-        audit.check(clientWith(1));
+        audit.check(new JdbcClient(pools.ofSize(1)));
     }
 
     @Override

@@ -26,6 +26,9 @@ import java.util.Optional;
  *   <li><b>Page</b> is a linearizable query for 20 orders of one customer, by the index. PostgreSQL's caller parses their JSON.
  *   <li><b>Sale</b> gives each new buyer one ticket of one show. Redis with two replicas does that in a Lua script, once as it comes and
  *       once with a sync on two servers.
+ *   <li><b>Transfer</b> is an atomic command that changes two balances, once with a journal that goes to PostgreSQL and once without.
+ *       PostgreSQL's own transaction updates both balances, and inserts the entry.
+ *   <li><b>Backlog</b> fills the journal of one member whose database is down, with 1,000 entries for each account.
  * </ul>
  *
  * <p>Short rounds mislead, because the rate of commands depends on the time since the last snapshot. So a cluster warms up beyond its
@@ -38,8 +41,8 @@ public final class ShopBenchmark {
     private static final String USAGE = """
             benchmarks/run-shop [options]
               --short            a smoke test with a tiny shop, frequent snapshots and one round; its figures mean nothing
-              --only A,B         any of place (with Bestseller), checkout, save, page, sale (all)
-              --entries N        items, and customers (10000)
+              --only A,B         any of place (with Bestseller), checkout, save, page, sale, transfer, backlog (all)
+              --entries N        items, customers, and accounts (10000)
               --callers N        concurrent callers (64)
               --rounds N         measurements of each job, after the warm-up (3)
               --seconds N        length of a round of Page, PostgreSQL or Redis; the others last from snapshot to snapshot (15)
@@ -56,7 +59,8 @@ public final class ShopBenchmark {
               offers orders at fixed rates, also beyond the capacity; its --help lists the options
             """;
 
-    private static final List<String> PARTS = List.of("place", "checkout", "save", "page", "sale");
+    private static final List<String> PARTS =
+            List.of("place", "checkout", "save", "page", "sale", "transfer", "backlog");
 
     private static final List<String> DEFAULTS = words("--entries " + RandomOrders.FULL_SIZE
             + " --rounds 3 --warm-up 200 --jvm -Xmx1g --jvm -XX:+UseG1GC --work benchmarks/target/shop");
@@ -65,6 +69,7 @@ public final class ShopBenchmark {
             words("--entries 50 --callers 8 --rounds 1 --seconds 1 --warm-up 1 --jvm -Draftify.snapshot.bytes=64KB");
 
     private static final String BEAN = "Bean";
+    private static final String WITH_JOURNAL = "Bean with a journal";
     private static final String BASELINE = "Baseline";
     private static final String POSTGRES = PostgresShop.NAME;
 
@@ -124,6 +129,12 @@ public final class ShopBenchmark {
         }
         if (parts.contains("sale")) {
             selling().run(table);
+        }
+        if (parts.contains("transfer")) {
+            transfer(table);
+        }
+        if (parts.contains("backlog")) {
+            JournalBacklog.measure(settings, table);
         }
         table.add(
                 "Conditions",
@@ -194,6 +205,24 @@ public final class ShopBenchmark {
             comparison.compare(new Cell(BEAN, Job.SALE), new Cell(durability.label, Job.SALE));
         }
         return comparison;
+    }
+
+    private void transfer(Results table) throws Exception {
+        Optional<Path> programs = PostgresServers.programs();
+        if (programs.isEmpty()) {
+            System.out.println("Skipping Transfer, because PostgreSQL is absent.");
+            return;
+        }
+        PostgresBank postgres = new PostgresBank(programs.get(), settings);
+        BeanBank withJournal = new BeanBank(WITH_JOURNAL, settings, postgres);
+        Comparison comparison = new Comparison(settings);
+        comparison.add(postgres);
+        comparison.add(withJournal);
+        comparison.add(new BeanBank(BEAN, settings, null));
+        comparison.compare(new Cell(WITH_JOURNAL, Job.TRANSFER), new Cell(BEAN, Job.TRANSFER));
+        comparison.compare(new Cell(WITH_JOURNAL, Job.TRANSFER), new Cell(POSTGRES, Job.TRANSFER));
+        comparison.run(table);
+        table.add("From a command to the database's commit, at 70% of the capacity", withJournal.delays());
     }
 
     private void addPostgres(Comparison comparison, Job... jobs) {

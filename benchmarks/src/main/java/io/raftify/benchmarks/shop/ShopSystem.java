@@ -20,6 +20,9 @@ interface ShopSystem {
     /** One round. A system whose work has cycles runs for one cycle instead of the given time. */
     Measurement run(Job job, Duration time) throws Exception;
 
+    /** Measures what depends on the results of the rounds. */
+    default void afterRounds() throws Exception {}
+
     /** Processor time that the servers and the callers have used. */
     Duration cpu();
 
