@@ -21,6 +21,7 @@ import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ResultTooLargeException;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.replication.journal.Journal;
 import io.raftify.storage.DamagedException;
 import java.io.IOException;
 import java.io.Serializable;
@@ -85,6 +86,7 @@ final class SerialSamples {
                 new ResultTooLargeException("result too large"),
                 new UnsupportedArgumentException(cause),
                 new UnsupportedCommandException("till.pay", 2, "not supported", List.of("n2"), List.of("n3")),
+                new Journal.MismatchException("another history"),
                 new DamagedException("damaged"));
     }
 

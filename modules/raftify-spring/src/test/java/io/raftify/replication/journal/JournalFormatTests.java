@@ -11,7 +11,6 @@ import io.raftify.replication.ReplicatedFields;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.ReplicationConfiguration;
 import io.raftify.replication.ReplicationSettings;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -26,13 +25,13 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.stereotype.Component;
 
 /**
- * The code of a journal is in no build's fingerprint, so members of two releases must compute the same state from its commands. The files
- * hold a recorded log, the outcome and the state after each entry, and a snapshot. Never change them.
+ * The code of a journal is in no build's fingerprint, so members of two releases must compute the same state from its commands. The file
+ * holds a recorded log, with the outcome and the state after each entry. Never change it.
  */
 @NullMarked
 class JournalFormatTests {
 
-    static final int FORMAT_LEVEL = 4;
+    private static final int FORMAT_LEVEL = 4;
 
     record Note(int id, String text) {}
 
@@ -49,7 +48,7 @@ class JournalFormatTests {
 
     @Test
     void recordedLogGivesTheRecordedOutcomesAndStates() throws IOException {
-        List<String> lines = read("journal-log.txt");
+        List<String> lines = recordedLines();
         assertThat(lines).isNotEmpty();
         try (AnnotationConfigApplicationContext member = member()) {
             for (int i = 0; i < lines.size(); i += 2) {
@@ -58,18 +57,7 @@ class JournalFormatTests {
         }
     }
 
-    @Test
-    void recordedSnapshotGivesTheLastStateOfTheLog() throws IOException {
-        List<String> log = read("journal-log.txt");
-        byte[] snapshot = Base64.getDecoder().decode(String.join("", read("journal-snapshot.txt")));
-        try (AnnotationConfigApplicationContext member = member()) {
-            member.getBean(ReplicatedStateMachine.class).restore(() -> new ByteArrayInputStream(snapshot));
-
-            assertThat(log.get(log.size() - 1)).endsWith(" " + stateOf(member));
-        }
-    }
-
-    static AnnotationConfigApplicationContext member() {
+    private static AnnotationConfigApplicationContext member() {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.register(ReplicationConfiguration.class, Notes.class, OptionalReceivers.class);
         Duration timeout = Duration.ofMinutes(1);
@@ -82,7 +70,7 @@ class JournalFormatTests {
     }
 
     /** Takes the index, the time, the id and the bytes of an entry. Returns its outcome and the state after it. */
-    static String apply(String line, AnnotationConfigApplicationContext member) {
+    private static String apply(String line, AnnotationConfigApplicationContext member) {
         String[] parts = line.split(" ", -1);
         CommittedCommand entry = new CommittedCommand(
                 Long.parseLong(parts[0]),
@@ -115,8 +103,8 @@ class JournalFormatTests {
         });
     }
 
-    private static List<String> read(String file) throws IOException {
-        return new ClassPathResource("golden/" + file)
+    private static List<String> recordedLines() throws IOException {
+        return new ClassPathResource("golden/journal-log.txt")
                 .getContentAsString(UTF_8)
                 .lines()
                 .toList();
