@@ -75,6 +75,7 @@ nav:
   - Timers, events and locks:
       - Timers: timers.md
       - Effects: effects.md
+      - Journals: journals.md
       - Outbox recipes: outbox.md
       - Events: events.md
       - Recipes for browsers and jobs: recipes.md

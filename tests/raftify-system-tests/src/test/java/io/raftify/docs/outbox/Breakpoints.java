@@ -5,14 +5,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the effects of a member at a chosen step, so that a fault hits them exactly there. */
-final class Breakpoints {
+public final class Breakpoints {
 
-    enum Step {
+    public enum Step {
         /** The effect has read the state. */
         BEFORE_STATEMENT,
         /** PostgreSQL has committed. */
         AFTER_STATEMENT,
-        /** The payload is deleted, but the completion is not in the log. */
+        /** The effect has returned, but its completion is not in the log. */
         AFTER_EFFECT
     }
 
@@ -21,12 +21,12 @@ final class Breakpoints {
     private final AtomicInteger held = new AtomicInteger();
     private volatile @Nullable Breakpoint current;
 
-    void set(Step step) {
+    public void set(Step step) {
         held.set(0);
         current = new Breakpoint(step, new CompletableFuture<>());
     }
 
-    void release() {
+    public void release() {
         Breakpoint breakpoint = current;
         current = null;
         if (breakpoint != null) {
@@ -35,12 +35,12 @@ final class Breakpoints {
     }
 
     /** How many effects have reached the latest breakpoint. */
-    int held() {
+    public int held() {
         return held.get();
     }
 
     /** Returns whether the thread was held. Like a paused process, it ignores interrupts. */
-    boolean pass(Step step) {
+    public boolean pass(Step step) {
         Breakpoint breakpoint = current;
         if (breakpoint == null || breakpoint.step() != step) {
             return false;

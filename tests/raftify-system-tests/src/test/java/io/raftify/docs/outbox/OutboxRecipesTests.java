@@ -34,7 +34,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClientException;
 
-/** Runs the recipes of outbox.md, with the tables of that page, in real processes. Their logs are in {@code target/drills/outbox}. */
+/** Runs the mirror of outbox.md, with the tables of that page, in real processes. Their logs are in {@code target/drills/outbox}. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pauses processes with SIGSTOP")
 class OutboxRecipesTests {
@@ -53,7 +53,7 @@ class OutboxRecipesTests {
         RECEIVER_OUTAGE,
         PAUSE_BEFORE_STATEMENT,
         KILL_AFTER_STATEMENT,
-        KILL_AFTER_PAYLOAD_IS_DELETED
+        KILL_AFTER_EFFECT
     }
 
     private final Random random = new Random(SEED);
@@ -105,7 +105,7 @@ class OutboxRecipesTests {
     }
 
     @Test
-    void tableEqualsMapAndEventsArriveOnceInOrderAfterEachFault() throws Exception {
+    void tableEqualsMapAfterEachFault() throws Exception {
         startCluster(3);
         call("/load/" + RandomWrites.ITEMS);
         assertThat(table()).isEmpty();
@@ -126,7 +126,7 @@ class OutboxRecipesTests {
     }
 
     @Test
-    void withoutThePositionCheckAFormerLeaderRevivesARowAndRepeatsAnEvent() throws Exception {
+    void withoutThePositionCheckAFormerLeaderRevivesARow() throws Exception {
         startCluster(3, "--shop.check-position=false");
 
         inject(Fault.PAUSE_BEFORE_STATEMENT);
@@ -134,11 +134,10 @@ class OutboxRecipesTests {
         State state = awaitDelivery();
         assertThat(state.prices()).doesNotContainKey(REMOVED_ITEM);
         assertThat(table()).containsKey(REMOVED_ITEM);
-        assertThat(events()).hasSizeGreaterThan(state.journal().size());
     }
 
     @Test
-    void afterARestoreTheMirrorIsRebuiltAndOnlyNewEventsArrive() throws Exception {
+    void afterARestoreTheMirrorIsRebuilt() throws Exception {
         startCluster(1);
         ShopProcess member = members.get(0);
         change(1, 100);
@@ -148,10 +147,9 @@ class OutboxRecipesTests {
         byte[] backupWithPendingEffects = member.backup();
         member.post("/release");
         change(1, 101);
-        change(2, Shop.REMOVED);
+        change(2, ShopApplication.REMOVED);
         change(4, 400);
         assertReceiverIsRight("the backup");
-        List<String> expected = new ArrayList<>(events());
 
         killAll();
         member.restore(backupWithPendingEffects);
@@ -161,7 +159,6 @@ class OutboxRecipesTests {
         awaitDelivery();
         assertThat(table()).containsEntry(1L, 101L).containsKey(4L).doesNotContainKey(2L);
 
-        // This reuses the numbers of events that were sent after the backup.
         change(3, 301);
         awaitDelivery();
         assertThat(table()).containsEntry(3L, 301L);
@@ -170,22 +167,20 @@ class OutboxRecipesTests {
 
         awaitDelivery();
         assertThat(table()).isEqualTo(Map.of(1L, 100L, 2L, 200L, 3L, 301L));
-        expected.addAll(List.of("item 3 changed", "item 3 costs 301"));
-        assertThat(events()).isEqualTo(expected);
     }
 
     private void inject(Fault fault) throws Exception {
         ShopProcess held = switch (fault) {
             case PAUSE_BEFORE_STATEMENT -> holdChange(Step.BEFORE_STATEMENT, REMOVED_ITEM);
             case KILL_AFTER_STATEMENT -> holdChange(Step.AFTER_STATEMENT, OTHER_ITEM);
-            case KILL_AFTER_PAYLOAD_IS_DELETED -> holdChange(Step.AFTER_EFFECT, OTHER_ITEM);
+            case KILL_AFTER_EFFECT -> holdChange(Step.AFTER_EFFECT, OTHER_ITEM);
             case KILL_ALL, GRACEFUL_STOP, RECEIVER_OUTAGE -> leader();
         };
         try (RandomWrites writes = randomWrites()) {
             awaitWrites(writes);
             switch (fault) {
                 case PAUSE_BEFORE_STATEMENT -> writeLate(held);
-                case KILL_AFTER_STATEMENT, KILL_AFTER_PAYLOAD_IS_DELETED -> killAndRestart(held);
+                case KILL_AFTER_STATEMENT, KILL_AFTER_EFFECT -> killAndRestart(held);
                 case KILL_ALL -> {
                     killAll();
                     startAll();
@@ -197,7 +192,7 @@ class OutboxRecipesTests {
                 case RECEIVER_OUTAGE -> {
                     postgres.crash();
                     awaitWrites(writes);
-                    patiently().until(() -> leader().state().unsent() >= 50);
+                    patiently().until(() -> leader().state().pending() >= 10);
                     postgres.start();
                 }
             }
@@ -205,22 +200,21 @@ class OutboxRecipesTests {
         }
     }
 
-    /** Changes a price, and returns the leader once the mirror and the first event have both reached the step. */
+    /** Changes a price, and returns the leader once the mirror has reached the step. */
     private ShopProcess holdChange(Step step, long item) {
         members.forEach(member -> member.post("/hold/" + step));
         change(item, random.nextInt(1_000_000));
-        ShopProcess held = awaitMember(member -> member.status().held() >= 2);
+        ShopProcess held = awaitMember(member -> member.status().held() >= 1);
         members.stream().filter(member -> !member.equals(held)).forEach(member -> member.post("/release"));
         return held;
     }
 
-    /** The former leader executes its statements after its successor has deleted the row and sent later events. */
+    /** The former leader executes its statements after its successor has deleted the row. */
     private void writeLate(ShopProcess formerLeader) throws Exception {
         formerLeader.process().pause();
-        change(REMOVED_ITEM, Shop.REMOVED);
+        change(REMOVED_ITEM, ShopApplication.REMOVED);
         patiently()
-                .until(() -> events().contains("item " + REMOVED_ITEM + " costs " + Shop.REMOVED)
-                        && jdbc.sql("SELECT cents IS NULL FROM price_mirror WHERE item = ?")
+                .until(() -> jdbc.sql("SELECT cents IS NULL FROM price_mirror WHERE item = ?")
                                 .param(REMOVED_ITEM)
                                 .query(Boolean.class)
                                 .optional()
@@ -247,10 +241,8 @@ class OutboxRecipesTests {
         patiently().untilAsserted(() -> {
             State state = awaitDelivery();
             assertThat(table()).as("the table after %s", after).containsExactlyInAnyOrderEntriesOf(state.prices());
-            assertThat(events()).as("the events after %s", after).containsExactlyElementsOf(state.journal());
-            assertThat(state.unsent()).as("the payloads after %s", after).isZero();
         });
-        System.out.println("The receiver is right after " + after + ", with " + events().size() + " events.");
+        System.out.println("The receiver is right after " + after + ", with " + table().size() + " rows.");
     }
 
     private State awaitDelivery() {
@@ -264,12 +256,6 @@ class OutboxRecipesTests {
                 .list()
                 .stream()
                 .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    private List<String> events() {
-        return jdbc.sql("SELECT payload FROM events ORDER BY id")
-                .query(String.class)
-                .list();
     }
 
     private void startCluster(int size, String... extraSettings) throws IOException {

@@ -19,7 +19,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /** A PostgreSQL server on loopback, with its data in a temporary directory. */
-final class Postgres {
+public final class Postgres {
 
     /** PostgreSQL does not run as root. Its packages create this account. */
     private static final String ACCOUNT = "postgres";
@@ -31,10 +31,12 @@ final class Postgres {
     private final String password = UUID.randomUUID().toString();
     private final Path directory;
     private final Path data;
+    private final Path backup;
 
-    Postgres() throws IOException {
+    public Postgres() throws IOException {
         directory = Files.createTempDirectory("raftify-postgres");
         data = directory.resolve("data");
+        backup = directory.resolve("backup");
     }
 
     private static Path findOrSkip() {
@@ -44,14 +46,14 @@ final class Postgres {
                 .map(version -> new File(version, "bin"));
         Stream<File> path = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(File::new);
-        return Stream.concat(debian, path)
+        return Stream.concat(path, debian)
                 .filter(bin -> new File(bin, "initdb").canExecute() && new File(bin, "postgres").canExecute())
                 .map(File::toPath)
                 .findFirst()
                 .orElseGet(() -> abort("The PostgreSQL server is not installed. Install the package postgresql."));
     }
 
-    void create() throws IOException, InterruptedException {
+    public void create() throws IOException, InterruptedException {
         Path passwordFile = Files.writeString(directory.resolve("password"), password);
         if (ROOT) {
             execute(List.of("chown", "-R", ACCOUNT, directory.toString()));
@@ -60,24 +62,35 @@ final class Postgres {
         start();
     }
 
-    void start() throws IOException, InterruptedException {
+    public void start() throws IOException, InterruptedException {
         String options = "-p " + port + " -c listen_addresses=127.0.0.1 -c unix_socket_directories=''";
         run("pg_ctl", "start", "--wait", "--log=" + directory.resolve("log"), "-o", options);
     }
 
     /** Stops without a checkpoint, so the next start recovers as after a crash. */
-    void crash() throws IOException, InterruptedException {
+    public void crash() throws IOException, InterruptedException {
         run("pg_ctl", "stop", "--wait", "--mode=immediate");
     }
 
-    void delete() throws IOException, InterruptedException {
+    /** Copies the data of the stopped server. */
+    public void backUp() throws IOException, InterruptedException {
+        execute(List.of("cp", "-a", data.toString(), backup.toString()));
+    }
+
+    /** Replaces the data of the stopped server with the copy of {@link #backUp}. */
+    public void restore() throws IOException {
+        FileSystemUtils.deleteRecursively(data);
+        Files.move(backup, data);
+    }
+
+    public void delete() throws IOException, InterruptedException {
         if (Files.exists(data.resolve("postmaster.pid"))) {
             crash();
         }
         FileSystemUtils.deleteRecursively(directory);
     }
 
-    String url() {
+    public String url() {
         return urlOf("shop");
     }
 
@@ -92,7 +105,7 @@ final class Postgres {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=" + user + "&password=" + password;
     }
 
-    JdbcClient jdbc() {
+    public JdbcClient jdbc() {
         return JdbcClient.create(new DriverManagerDataSource(url()));
     }
 

@@ -32,14 +32,14 @@ final class RandomWrites implements AutoCloseable {
         ShopProcess member = members.get(random.nextInt(members.size()));
         int item = random.nextInt(random.nextBoolean() ? POPULAR_ITEMS : ITEMS);
         for (int i = random.nextInt(3); i >= 0; i--) {
-            long cents = random.nextInt(4) == 0 ? Shop.REMOVED : random.nextInt(1_000_000);
+            long cents = random.nextInt(4) == 0 ? ShopApplication.REMOVED : random.nextInt(1_000_000);
             try {
                 if (member.isRunning()) {
                     member.post("/change/" + item + "/" + cents);
                     acknowledged.incrementAndGet();
                 }
             } catch (RestClientException duringFault) {
-                return; // The journal shows whether the change was applied.
+                return; // The map shows whether the change was applied.
             }
         }
     }

@@ -5,7 +5,6 @@ import io.raftify.annotation.LeaderEffect;
 import io.raftify.docs.outbox.Breakpoints.Step;
 import io.raftify.leadership.Leadership;
 import io.raftify.replication.PendingTimers;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -30,15 +29,18 @@ import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
-/** The application that each member process runs: the recipes, and the routes with which the test drives them. */
+/** The application that each member process runs: the mirror, and the routes with which the test drives it. */
 @EnableAutoConfiguration
-@Import({Prices.class, PriceMirror.class, Outbox.class, EventSender.class, Shop.class})
+@Import({Prices.class, PriceMirror.class})
 public class ShopApplication {
 
     /** @param lateStatements the statements that PostgreSQL has executed after a breakpoint held them */
     record Status(boolean leader, int held, int lateStatements) {}
 
-    record State(List<String> journal, Map<Long, Long> prices, int unsent, int pending) {}
+    record State(Map<Long, Long> prices, int pending) {}
+
+    /** The price that removes an item. */
+    static final long REMOVED = -1;
 
     private static final Breakpoints BREAKPOINTS = new Breakpoints();
 
@@ -87,9 +89,9 @@ public class ShopApplication {
 
     @Bean
     RouterFunction<ServerResponse> routes(
-            Shop shop, Prices prices, Outbox outbox, PendingTimers timers, Leadership leadership) {
+            Prices prices, PendingTimers timers, Leadership leadership) {
         return RouterFunctions.route()
-                .POST("/change/{item}/{cents}", run(in -> shop.change(number(in, "item"), number(in, "cents"), null)))
+                .POST("/change/{item}/{cents}", run(in -> change(prices, number(in, "item"), number(in, "cents"))))
                 .POST("/load/{count}", run(in -> prices.load(Math.toIntExact(number(in, "count")))))
                 .POST("/backfill", run(in -> prices.backfill(null)))
                 .POST("/hold/{step}", run(in -> BREAKPOINTS.set(Step.valueOf(in.pathVariable("step")))))
@@ -102,8 +104,16 @@ public class ShopApplication {
                 .GET(
                         "/state",
                         in -> ServerResponse.ok()
-                                .body(new State(shop.journal(), prices.all(), outbox.size(), timers.size())))
+                                .body(new State(prices.all(), timers.size())))
                 .build();
+    }
+
+    private static void change(Prices prices, long item, long cents) {
+        if (cents == REMOVED) {
+            prices.remove(item, null);
+        } else {
+            prices.set(item, cents, null);
+        }
     }
 
     private static HandlerFunction<ServerResponse> run(Consumer<ServerRequest> action) {

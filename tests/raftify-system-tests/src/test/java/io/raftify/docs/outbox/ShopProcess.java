@@ -20,8 +20,8 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClient;
 
-/** One member, as a process that runs {@link ShopApplication} or {@link SaleApplication}. */
-final class ShopProcess {
+/** One member, as a process that runs an application of the manual, such as {@link ShopApplication}. */
+public final class ShopProcess {
 
     private final String id;
     private final Path data;
@@ -33,7 +33,7 @@ final class ShopProcess {
         this(ShopApplication.class, id, data, log, settings);
     }
 
-    ShopProcess(Class<?> application, String id, Path data, Path log, List<String> settings) {
+    public ShopProcess(Class<?> application, String id, Path data, Path log, List<String> settings) {
         this.id = id;
         this.data = data;
         int port = FreePorts.one();
@@ -65,23 +65,23 @@ final class ShopProcess {
         return id;
     }
 
-    ChildProcess process() {
+    public ChildProcess process() {
         return process;
     }
 
-    void start() {
+    public void start() {
         process.start(builder);
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return process.isAlive() && !process.isPaused();
     }
 
-    void post(String path) {
+    public void post(String path) {
         http.post().uri(path).retrieve().toBodilessEntity();
     }
 
-    <T> T post(String path, Map<String, ?> body, Class<T> type) {
+    public <T> T post(String path, Map<String, ?> body, Class<T> type) {
         return Objects.requireNonNull(
                 http.post().uri(path).body(body).retrieve().body(type));
     }
@@ -94,12 +94,12 @@ final class ShopProcess {
         return get("/state", State.class);
     }
 
-    byte[] backup() {
+    public byte[] backup() {
         return get("/actuator/raftbackup", byte[].class);
     }
 
     /** Replaces the data directory. The process must have ended. */
-    void restore(byte[] backup) throws IOException {
+    public void restore(byte[] backup) throws IOException {
         FileSystemUtils.deleteRecursively(data);
         try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(backup))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -112,7 +112,7 @@ final class ShopProcess {
         }
     }
 
-    void recover() {
+    public void recover() {
         http.post()
                 .uri("/actuator/raft/recover")
                 .body(Map.of("nodeId", id))
@@ -120,7 +120,7 @@ final class ShopProcess {
                 .toBodilessEntity();
     }
 
-    <T> T get(String path, Class<T> type) {
+    public <T> T get(String path, Class<T> type) {
         return Objects.requireNonNull(http.get().uri(path).retrieve().body(type));
     }
 }

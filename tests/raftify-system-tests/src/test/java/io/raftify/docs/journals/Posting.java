@@ -1,0 +1,3 @@
+package io.raftify.docs.journals;
+
+record Posting(long account, long cents) {}
