@@ -149,6 +149,8 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
                 ? "transaction_timeout"
                 : "idle_in_transaction_session_timeout";
         try (Statement statement = connection.createStatement()) {
+            // If the session has a transaction_timeout, its timer is running, and ignores any new value but 0.
+            statement.execute("SET LOCAL " + setting + " = 0");
             return statement.execute("SET LOCAL " + setting + " = " + timeout().toMillis());
         }
     }
