@@ -66,7 +66,8 @@ class JdbcJournalReceiverTests {
     static void startDatabase() throws Exception {
         postgres = new Postgres();
         postgres.create();
-        System.out.println(postgres.jdbc().sql("SELECT version()").query(String.class).single());
+        System.out.println(
+                postgres.jdbc().sql("SELECT version()").query(String.class).single());
     }
 
     @AfterAll
@@ -104,8 +105,8 @@ class JdbcJournalReceiverTests {
     void secondLeaderWaitsForTheFirstAndThenInsertsNothing() throws Exception {
         Future<?> first = pauseInsideTransaction(dataSource, Duration.ofMinutes(1));
         AtomicInteger inserts = new AtomicInteger();
-        Future<?> second = leaders.submit(() ->
-                receiver(dataSource, PATIENCE, entries -> inserts.incrementAndGet()).store(BATCH));
+        Future<?> second = leaders.submit(() -> receiver(dataSource, PATIENCE, entries -> inserts.incrementAndGet())
+                .store(BATCH));
         await().atMost(PATIENCE).until(this::someoneWaitsForALock);
 
         resumed.countDown();
@@ -144,7 +145,10 @@ class JdbcJournalReceiverTests {
         try (var connection = new SingleConnectionDataSource(postgres.url(), true)) {
             tableOn(connection).store(BATCH);
 
-            assertThat(JdbcClient.create(connection).sql("SHOW " + settingOfLimit()).query(String.class).single())
+            assertThat(JdbcClient.create(connection)
+                            .sql("SHOW " + settingOfLimit())
+                            .query(String.class)
+                            .single())
                     .isEqualTo("0");
         }
     }
@@ -157,7 +161,10 @@ class JdbcJournalReceiverTests {
             throw failure;
         });
 
-        assertThatException().isThrownBy(() -> failing.store(BATCH)).havingRootCause().isSameAs(failure);
+        assertThatException()
+                .isThrownBy(() -> failing.store(BATCH))
+                .havingRootCause()
+                .isSameAs(failure);
 
         assertNothingStored();
     }
@@ -220,11 +227,17 @@ class JdbcJournalReceiverTests {
     }
 
     private boolean someoneWaitsForALock() {
-        return tables.jdbc().sql("SELECT count(*) > 0 FROM pg_locks WHERE NOT granted").query(Boolean.class).single();
+        return tables.jdbc()
+                .sql("SELECT count(*) > 0 FROM pg_locks WHERE NOT granted")
+                .query(Boolean.class)
+                .single();
     }
 
     private String settingOfLimit() {
-        int version = tables.jdbc().sql("SHOW server_version_num").query(Integer.class).single();
+        int version = tables.jdbc()
+                .sql("SHOW server_version_num")
+                .query(Integer.class)
+                .single();
         return version >= 170_000 ? "transaction_timeout" : "idle_in_transaction_session_timeout";
     }
 

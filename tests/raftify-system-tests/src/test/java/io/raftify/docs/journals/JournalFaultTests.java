@@ -65,7 +65,8 @@ class JournalFaultTests {
 
     @BeforeEach
     void createTables(TestInfo test) throws Exception {
-        logs = Path.of("target/drills/journals", test.getTestMethod().orElseThrow().getName());
+        logs = Path.of(
+                "target/drills/journals", test.getTestMethod().orElseThrow().getName());
         FileSystemUtils.deleteRecursively(logs);
         Files.createDirectories(logs);
         postgres = new Postgres();
@@ -281,7 +282,11 @@ class JournalFaultTests {
         for (int i = 1; i <= size; i++) {
             String files = name + "-n" + i;
             members.add(new ShopProcess(
-                    LedgerApplication.class, "n" + i, directory.resolve(files), logs.resolve(files + ".log"), settings));
+                    LedgerApplication.class,
+                    "n" + i,
+                    directory.resolve(files),
+                    logs.resolve(files + ".log"),
+                    settings));
         }
         members.forEach(ShopProcess::start);
         members.forEach(JournalFaultTests::awaitStart);

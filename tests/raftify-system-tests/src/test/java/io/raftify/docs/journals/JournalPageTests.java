@@ -215,7 +215,9 @@ class JournalPageTests {
         tables.execute("UPDATE raftify_journal SET last_position = '" + other + "'");
         tables.execute("UPDATE postings SET position = '" + other + "' WHERE number = 2");
 
-        assertThatIllegalStateException().isThrownBy(recovery::adoptNewerEntries).withMessage("The histories differ.");
+        assertThatIllegalStateException()
+                .isThrownBy(recovery::adoptNewerEntries)
+                .withMessage("The histories differ.");
 
         pass(IDLE_PAUSE);
         assertThat(node.warnings()).containsKey(WARNING);

@@ -117,7 +117,11 @@ public class LedgerApplication {
                 .POST(
                         "/transfer/{request}/{from}/{to}/{cents}",
                         run(in -> ledger.transfer(
-                                in.pathVariable("request"), number(in, "from"), number(in, "to"), number(in, "cents"), null)))
+                                in.pathVariable("request"),
+                                number(in, "from"),
+                                number(in, "to"),
+                                number(in, "cents"),
+                                null)))
                 .POST("/pay-out/{accounts}", run(in -> ledger.payOut(Math.toIntExact(number(in, "accounts")), null)))
                 .POST("/begin-fees/{account}", run(in -> ledger.beginFees(number(in, "account"), null)))
                 .POST("/adopt", run(in -> recovery.adoptNewerEntries()))
@@ -129,12 +133,17 @@ public class LedgerApplication {
                         "/local",
                         in -> ServerResponse.ok()
                                 .body(new Local(
-                                        leadership.token().isPresent(), BREAKPOINTS.held(), RELEASED.get(), node.warnings())))
+                                        leadership.token().isPresent(),
+                                        BREAKPOINTS.held(),
+                                        RELEASED.get(),
+                                        node.warnings())))
                 .GET(
                         "/books",
                         in -> ServerResponse.ok()
                                 .body(new Books(
-                                        ledger.balances(), postings.lastPosition().toString(), postings.unsent())))
+                                        ledger.balances(),
+                                        postings.lastPosition().toString(),
+                                        postings.unsent())))
                 .build();
     }
 

@@ -59,7 +59,10 @@ class Recovery {
                 SELECT * FROM history WHERE number BETWEEN :last AND coalesce(
                     (SELECT min(number) FROM history WHERE ends_command AND number > :last + 1000), :last + 1000)
                 ORDER BY number
-                """).param("last", postings.lastNumber()).query(Row.class).list();
+                """)
+                .param("last", postings.lastNumber())
+                .query(Row.class)
+                .list();
     }
 
     void importIntoNewCluster() {

@@ -215,10 +215,10 @@ class OutboxRecipesTests {
         change(REMOVED_ITEM, ShopApplication.REMOVED);
         patiently()
                 .until(() -> jdbc.sql("SELECT cents IS NULL FROM price_mirror WHERE item = ?")
-                                .param(REMOVED_ITEM)
-                                .query(Boolean.class)
-                                .optional()
-                                .orElse(false));
+                        .param(REMOVED_ITEM)
+                        .query(Boolean.class)
+                        .optional()
+                        .orElse(false));
         formerLeader.process().resume();
         int before = formerLeader.status().lateStatements();
         int held = formerLeader.status().held();

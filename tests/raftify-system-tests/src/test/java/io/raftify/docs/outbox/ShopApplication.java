@@ -88,8 +88,7 @@ public class ShopApplication {
     }
 
     @Bean
-    RouterFunction<ServerResponse> routes(
-            Prices prices, PendingTimers timers, Leadership leadership) {
+    RouterFunction<ServerResponse> routes(Prices prices, PendingTimers timers, Leadership leadership) {
         return RouterFunctions.route()
                 .POST("/change/{item}/{cents}", run(in -> change(prices, number(in, "item"), number(in, "cents"))))
                 .POST("/load/{count}", run(in -> prices.load(Math.toIntExact(number(in, "count")))))
@@ -101,10 +100,7 @@ public class ShopApplication {
                         in -> ServerResponse.ok()
                                 .body(new Status(
                                         leadership.token().isPresent(), BREAKPOINTS.held(), lateStatements.get())))
-                .GET(
-                        "/state",
-                        in -> ServerResponse.ok()
-                                .body(new State(prices.all(), timers.size())))
+                .GET("/state", in -> ServerResponse.ok().body(new State(prices.all(), timers.size())))
                 .build();
     }
 
