@@ -8,6 +8,7 @@ import io.raftify.docs.outbox.Postgres;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.journal.JdbcJournalReceiver;
+import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
 import io.raftify.test.ReplicatedBeanTest;
@@ -56,8 +57,26 @@ class JournalPageTests {
 
         volatile ThrowingConsumer<List<Entry<Posting>>> inserting = entries -> {};
 
+        /** Spring rolls back without an exception if the outermost transaction was marked, as that of a transactional class can be. */
+        volatile boolean marksOutermostTransaction;
+
+        private final TransactionTemplate outermost;
+
         ChangingTable(Postings postings, PlatformTransactionManager transactions) {
             super(postings, "postings", transactions);
+            outermost = new TransactionTemplate(transactions);
+        }
+
+        @Override
+        public void store(Batch<Posting> batch) {
+            if (marksOutermostTransaction) {
+                outermost.executeWithoutResult(status -> {
+                    super.store(batch);
+                    status.setRollbackOnly();
+                });
+            } else {
+                super.store(batch);
+            }
         }
 
         @Override
@@ -139,6 +158,13 @@ class JournalPageTests {
 
     @Test
     void transactionThatIsMarkedForRollbackLosesNothing() {
+        receiver.marksOutermostTransaction = true;
+
+        assertNothingIsLostIf("is at 0:0 after it has stored", plain::insert);
+    }
+
+    @Test
+    void innerTransactionThatIsMarkedForRollbackLosesNothing() {
         assertNothingIsLostIf("rollback-only", entries -> {
             plain.insert(entries);
             new TransactionTemplate(transactions).executeWithoutResult(status -> status.setRollbackOnly());
@@ -173,6 +199,7 @@ class JournalPageTests {
         assertThat(postings.unsent()).isEqualTo(2);
         assertThat(timers.pending(TASK, 1).get(0).lastError()).contains(error);
 
+        receiver.marksOutermostTransaction = false;
         receiver.inserting = plain::insert;
         endBackoff();
         assertThat(tables.rowsOf("postings")).isEqualTo(TRANSFER);

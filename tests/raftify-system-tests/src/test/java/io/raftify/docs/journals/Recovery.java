@@ -66,7 +66,10 @@ class Recovery {
     }
 
     void importIntoNewCluster() {
-        jdbc.sql("SELECT * FROM balances")
+        jdbc.sql("""
+                SELECT account, sum(cents) AS cents
+                FROM (TABLE balances UNION ALL SELECT account, cents FROM rejects) AS amounts GROUP BY account
+                """)
                 .query(Balance.class)
                 .list()
                 .forEach(balance -> ledger.importBalance(balance.account(), balance.cents()));
