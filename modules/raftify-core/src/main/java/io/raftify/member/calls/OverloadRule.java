@@ -120,7 +120,8 @@ final class OverloadRule {
             gate.forgetRefusals();
             return false;
         }
-        return arrival.isRefusable()
+        return mayTakeTurns
+                && arrival.isRefusable()
                 && ((gate.isShortOfPlaces() && queues.holdsOverAQuarterOfEntries(arrival.sender()))
                         || (gate.isShortOfBytes() && queues.holdsOverAQuarterOfBytes(arrival.sender())));
     }

@@ -220,6 +220,17 @@ class SenderTurnsTests {
         assertThat(usefulWork(leader.calls, SETTLED, 20 * SECOND)).isGreaterThan(0.9);
     }
 
+    @Test
+    void withoutTurnsAFloodMayUseTheWholeLimit() {
+        leader = new SimulatedLeader(1_000, Long.MAX_VALUE, false);
+        load = new SimulatedLoad(leader);
+
+        load.atRate(2_000, 10, () -> leader.call("a", "row", 10 * MILLI, 90 * SECOND));
+        leader.run(SETTLED);
+
+        assertThat(leader.gate.count()).isBetween(990, 1_000);
+    }
+
     private void useLeaderThat(boolean mayTakeTurns) {
         leader = new SimulatedLeader(10_000, Long.MAX_VALUE, mayTakeTurns);
         load = new SimulatedLoad(leader);
