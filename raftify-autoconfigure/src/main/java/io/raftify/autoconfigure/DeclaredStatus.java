@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import io.raftify.node.RaftException;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.beans.TypeMismatchException;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -38,12 +39,20 @@ final class DeclaredStatus {
     @SuppressWarnings("ReferenceEquality") // The search ends at this very exception.
     private static boolean isDeclaredAround(Throwable thrown, RaftException failure) {
         for (Throwable wrapper = thrown; wrapper != null && wrapper != failure; wrapper = wrapper.getCause()) {
-            // A ResponseStatusException is an ErrorResponse.
-            if (wrapper instanceof ErrorResponse
-                    || AnnotatedElementUtils.hasAnnotation(wrapper.getClass(), ResponseStatus.class)) {
+            if (declaresStatus(wrapper)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean declaresStatus(Throwable wrapper) {
+        // WebFlux itself puts a 400 around the failure of a converter, such as one that runs a query.
+        if (wrapper.getCause() instanceof TypeMismatchException) {
+            return false;
+        }
+        // A ResponseStatusException is an ErrorResponse.
+        return wrapper instanceof ErrorResponse
+                || AnnotatedElementUtils.hasAnnotation(wrapper.getClass(), ResponseStatus.class);
     }
 }

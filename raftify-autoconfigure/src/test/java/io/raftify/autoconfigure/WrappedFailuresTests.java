@@ -76,6 +76,16 @@ class WrappedFailuresTests {
         }
     }
 
+    /** Spring converts a path variable to it with its factory method. */
+    public static final class Customer {
+
+        private Customer() {}
+
+        public static Customer valueOf(String name) {
+            throw new ReadUnavailableException("There is no leader to look up " + name + ".");
+        }
+    }
+
     @RestController
     @EnableAutoConfiguration
     static class Shop {
@@ -83,6 +93,11 @@ class WrappedFailuresTests {
         @GetMapping("/throws/{name}")
         String fails(@PathVariable("name") String name) throws Exception {
             throw failure(name);
+        }
+
+        @GetMapping("/customers/{customer}")
+        String customer(@PathVariable("customer") Customer customer) {
+            return "found";
         }
 
         @GetMapping("/future/{name}")
@@ -147,6 +162,7 @@ class WrappedFailuresTests {
         expected.put("/throws/plainWrapper", "503 from raftify, with Retry-After");
         expected.put("/future/plainWrapper", "503 from raftify, with Retry-After");
         expected.put("/throws/statusInsideRefusal", "503 from raftify, with Retry-After");
+        expected.put("/customers/ann", "503 from raftify, with Retry-After");
         expected.put("/throws/plainAroundUnknownOutcome", "504 from raftify");
 
         try (ConfigurableApplicationContext shop = start(stack)) {
