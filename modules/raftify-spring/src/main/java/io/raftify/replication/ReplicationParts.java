@@ -210,7 +210,7 @@ final class ReplicationParts {
     /** Finds and analyzes the beans, and announces them to the other members. Calls are accepted from then on. */
     void start() {
         ConfigurableListableBeanFactory beanFactory = context.beanFactory();
-        Journals journals = new Journals(beanFactory, tasks, remote.get() != null);
+        Journals journals = new Journals(beanFactory, tasks, gate.exposure(), remote.get() != null);
         BeanCatalog.Contents found = discovery.discover(deployments.isEnabled(), journals::connect);
         retired = RetiredBeans.of(beanFactory, found.beans());
 

@@ -3,6 +3,7 @@ package io.raftify.replication;
 import io.raftify.replication.admission.ApplicationBuild;
 import io.raftify.replication.analysis.BuildCode;
 import io.raftify.replication.codec.Codecs;
+import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.state.ApplicationState;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +20,10 @@ public final class TestParts {
 
     public static BeanCatalog catalog(ReplicatedBeans beans) {
         return beans.parts().catalog;
+    }
+
+    public static Exposure exposure(ReplicatedBeans beans) {
+        return beans.parts().gate.exposure();
     }
 
     public static Codecs codecs(ReplicatedBeans beans) {

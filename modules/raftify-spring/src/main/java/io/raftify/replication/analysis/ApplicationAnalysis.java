@@ -86,10 +86,6 @@ public final class ApplicationAnalysis {
     private static final Pattern NAMES_TASK =
             Pattern.compile("io/raftify/annotation/CommandContext (schedule|scheduleAt|cancel)\\(");
 
-    private static final String JOURNAL = "io.raftify.replication.journal.Journal";
-
-    private static final Set<String> CHANGES_JOURNAL = Set.of("add", "continueAfter");
-
     private final ClassFiles files;
     private final Class<?> ownForm;
     private final List<Finding> findings = new ArrayList<>();
@@ -143,7 +139,7 @@ public final class ApplicationAnalysis {
             addNestedCalls(commands, rules.inCommands(), rules.inputs());
             transientReads = new TransientReads(commands).find();
             findings.addAll(NestedAtomicRule.check(commands));
-            unfitForJournals = findUnfitForJournals(commands, entries);
+            unfitForJournals = JournalRule.unfitCommands(commands);
 
             Reach queries = collaborators.reachOf(Stream.concat(
                             entries(application, Application.Bean::queries).keySet().stream(),
@@ -197,27 +193,6 @@ public final class ApplicationAnalysis {
                 tasks.putIfAbsent(task, call.place());
             }
         });
-    }
-
-    private static Set<Method> findUnfitForJournals(Reach commands, Map<Signature, Method> entries) {
-        List<Site> changes = commands.calls()
-                .filter(call -> changesJournal(commands, call))
-                .map(Site.class::cast)
-                .toList();
-        Set<Method> unfit = new HashSet<>(commandsThatRun(changes, commands, entries));
-        for (Application.Bean bean : commands.application().replicatedBeans()) {
-            unfit.removeIf(command -> bean.atomicity().get(command) == Application.Atomicity.DECLARED);
-        }
-        return unfit;
-    }
-
-    private static boolean changesJournal(Reach commands, Call call) {
-        Signature called = commands.signature(call);
-        return called != null
-                && CHANGES_JOURNAL.contains(call.name())
-                && call.descriptor().contains("Lio/raftify/annotation/CommandContext;)")
-                && Classes.withSupertypes(called.owner())
-                        .anyMatch(type -> type.getName().equals(JOURNAL));
     }
 
     /** The commands that run one of the instructions. */

@@ -108,10 +108,11 @@ public abstract class Journal<E> {
     /**
      * What a receiver lacks. No supported API.
      *
+     * @param steps the number of commands that will be needed to remove the batch
      * @param hasMore whether further entries follow the batch
      * @param wentBack whether the receiver has lost entries that count as sent
      */
-    protected record Lack<E>(Batch<E> batch, boolean hasMore, boolean wentBack) {}
+    protected record Lack<E>(Batch<E> batch, int steps, boolean hasMore, boolean wentBack) {}
 
     /** The name of the bean. {@link Journals} sets it before any command runs. */
     String name = "journal";
@@ -149,7 +150,7 @@ public abstract class Journal<E> {
     public void add(E value, @Nullable CommandContext context) {
         CommandContext command = requireAtomic(context);
         Objects.requireNonNull(value, "A journal has no null entries.");
-        Stamp stamp = Stamp.after(last, command.commandId(), command.time().toEpochMilli());
+        Stamp stamp = Stamp.after(last, command.commandId(), command.time().toEpochMilli(), BulkStep.sizeOf(value));
         new SendTask(name, command).added(stamp.number(), sent == last.number());
         entries.put(stamp, value);
         last = stamp.position();
@@ -255,8 +256,9 @@ public abstract class Journal<E> {
                     + ", which is not in the journal's history. The cluster was probably restored, or is new."
                     + " Keep callers away. Then adopt the receiver's entries, or rebuild the receiver from the beans.");
         }
-        Batch<E> batch = new BatchReader<>(name, entries).read(receiver);
-        return new Lack<>(batch, !batch.to().equals(last), receiver.number() < sent);
+        BatchReader<E> reader = new BatchReader<>(name, entries);
+        Batch<E> batch = reader.read(receiver);
+        return new Lack<>(batch, reader.steps(), !batch.to().equals(last), receiver.number() < sent);
     }
 
     private boolean contains(Position position) {
@@ -298,14 +300,14 @@ public abstract class Journal<E> {
 
     /** Reads no value, because the constructor of a later build may reject one. */
     private void removeStepUpTo(long number) {
-        BulkStep step = new BulkStep();
+        Step step = new Step();
         for (Stamp stamp : entries.headMap(Stamp.lowest(number + 1), false).keySet()) {
             if (!step.hasRoom()) {
                 return;
             }
             ((RangeMap<?, ?>) entries).discard(stamp);
             removed = stamp.position();
-            step.count(null);
+            step.count(stamp);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.raftify.replication.journal;
 
+import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Lack;
 import io.raftify.replication.journal.Journal.MismatchException;
 import io.raftify.replication.journal.Journal.Position;
-import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.timers.OwnEffect;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,14 +26,16 @@ final class JournalSender<E> implements OwnEffect {
     private final String name;
     private final Journal<E> journal;
     private final JournalReceiver<E> receiver;
+    private final Exposure exposure;
     private final long keepMillis;
     private volatile @Nullable String mismatch;
 
     /** @param name of the journal's bean */
-    JournalSender(String name, JournalReceiver<E> receiver) {
+    JournalSender(String name, JournalReceiver<E> receiver, Exposure exposure) {
         this.name = name;
         this.journal = receiver.journal();
         this.receiver = receiver;
+        this.exposure = exposure;
         this.keepMillis = receiver.keep().toMillis();
     }
 
@@ -80,7 +82,7 @@ final class JournalSender<E> implements OwnEffect {
                 await(journal.sent(batch.from(), keepMillis, key, null));
             }
             position = batch.entries().isEmpty() ? batch.from() : store(batch);
-            CompletableFuture<Void> recorded = record(position, batch.entries().size(), key);
+            CompletableFuture<Void> recorded = record(position, lack.steps(), key);
             if (!lack.hasMore() || System.nanoTime() - start > ATTEMPT.toNanos()) {
                 // Only the last command is awaited, because it makes up for any earlier one that has failed.
                 await(recorded);
@@ -99,6 +101,7 @@ final class JournalSender<E> implements OwnEffect {
     }
 
     private Lack<E> lackAt(Position position) throws Exception {
+        long replacements = exposure.replacements();
         Lack<E> lack;
         try {
             lack = journal.after(position);
@@ -107,6 +110,11 @@ final class JournalSender<E> implements OwnEffect {
             lack = confirmedLack();
         }
         mismatch = null;
+        // Without standbys, a local query also reads what this build has computed from another build's commands.
+        if (!exposure.awaitCommandsSoFar(replacements, 0, ATTEMPT)) {
+            throw new IllegalStateException("The entries of the journal '" + name
+                    + "' were not sent, because this member's state is not confirmed. The leader sends them later.");
+        }
         return lack;
     }
 
@@ -135,8 +143,8 @@ final class JournalSender<E> implements OwnEffect {
     }
 
     /** One command removes one step of old entries. A larger batch gets several commands, so that the removal keeps up. */
-    private CompletableFuture<Void> record(Position position, int entries, String key) {
-        for (int left = entries; left > BulkStep.MAX_ENTRIES; left -= BulkStep.MAX_ENTRIES) {
+    private CompletableFuture<Void> record(Position position, int steps, String key) {
+        for (int step = 1; step < steps; step++) {
             var unused = journal.sent(position, keepMillis, key, null);
         }
         return journal.sent(position, keepMillis, key, null);

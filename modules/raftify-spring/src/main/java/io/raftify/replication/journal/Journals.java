@@ -2,6 +2,7 @@ package io.raftify.replication.journal;
 
 import io.raftify.annotation.Formerly;
 import io.raftify.node.RaftNode;
+import io.raftify.replication.deploy.Exposure;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.scan.Mocks;
@@ -32,6 +33,7 @@ public final class Journals {
 
     private final ConfigurableListableBeanFactory beanFactory;
     private final TaskHandlers tasks;
+    private final Exposure exposure;
     private final boolean client;
     private final List<JournalSender<?>> senders = new ArrayList<>();
 
@@ -39,9 +41,11 @@ public final class Journals {
     private final Map<String, String> receivers = new HashMap<>();
 
     /** @param client whether the application only calls the cluster, and so needs no receivers */
-    public Journals(ConfigurableListableBeanFactory beanFactory, TaskHandlers tasks, boolean client) {
+    public Journals(
+            ConfigurableListableBeanFactory beanFactory, TaskHandlers tasks, Exposure exposure, boolean client) {
         this.beanFactory = beanFactory;
         this.tasks = tasks;
+        this.exposure = exposure;
         this.client = client;
     }
 
@@ -119,7 +123,7 @@ public final class Journals {
                     "Give each receiver a journal of its own, and add each entry to both.");
         }
         check.checkLimits();
-        JournalSender<E> sender = new JournalSender<>(journalName, receiver);
+        JournalSender<E> sender = new JournalSender<>(journalName, receiver, exposure);
         tasks.addOwn(bean, sender);
         senders.add(sender);
     }

@@ -9,22 +9,23 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param command a hash that identifies the command which added the entry
  * @param time of that command, in milliseconds since 1970
+ * @param size the estimated bytes of the value
  */
 @NullMarked
-record Stamp(long number, long mark, long command, long time) {
+record Stamp(long number, long mark, long command, long time, long size) {
 
     /** It does not draw from the command's random numbers, because that would change the numbers that the application gets. */
-    static Stamp after(Position previous, String commandId, long time) {
+    static Stamp after(Position previous, String commandId, long time, long size) {
         long command = mix(time);
         for (int i = 0; i < commandId.length(); i++) {
             command = mix(command ^ commandId.charAt(i));
         }
-        return new Stamp(previous.number() + 1, mix(previous.mark() + command), command, time);
+        return new Stamp(previous.number() + 1, mix(previous.mark() + command), command, time, size);
     }
 
     /** Sorts before every entry with this number, and after every earlier one. */
     static Stamp lowest(long number) {
-        return new Stamp(number, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE);
+        return new Stamp(number, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE);
     }
 
     /** Each step can be reversed, so two different inputs never give the same result. */

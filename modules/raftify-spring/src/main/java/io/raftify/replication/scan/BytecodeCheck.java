@@ -105,11 +105,12 @@ final class BytecodeCheck {
     private void refuseUnfitForJournals(ReplicatedBean bean, Refusals refusals) {
         for (Method command : bean.commands().keySet()) {
             if (analysis.unfitForJournals().contains(command)) {
-                refusals.add(new CheckedBean(bean.name(), bean.type())
-                        .refused(
-                                command,
-                                "The method can change a journal, but does not declare that it is atomic. After an exception, the receiver would get a part of its entries.",
-                                "Add atomic = true to its annotation."));
+                refusals.add(
+                        new CheckedBean(bean.name(), bean.type())
+                                .refused(
+                                        command,
+                                        "The method can change a journal, but does not declare that it is atomic. After an exception, the receiver would get a part of its entries.",
+                                        "Add atomic = true to its annotation. If it never reaches a journal, mark it @Deterministic(value = \"why\", ignore = Kind.ATOMIC)."));
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.Formerly;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -249,6 +250,67 @@ class JournalChecksTests {
                             .hasMessageContainingAll("unfit", "Add atomic = true")
                             .hasMessageNotContaining("count"));
         }
+    }
+
+    abstract static class Counter {
+
+        @ReplicatedState
+        private int count;
+
+        protected void increment(CommandContext context) {
+            count++;
+            counted(count, context);
+        }
+
+        abstract void counted(int number, CommandContext context);
+    }
+
+    static class NotingCounter extends Counter {
+
+        private final Notes notes;
+
+        NotingCounter(Notes notes) {
+            this.notes = notes;
+        }
+
+        @ReplicatedCommand(value = "noting.next", atomic = true)
+        public void next(CommandContext context) {
+            increment(context);
+        }
+
+        @Override
+        void counted(int number, CommandContext context) {
+            notes.add("Number " + number, context);
+        }
+    }
+
+    static class SilentCounter extends Counter {
+
+        @ReplicatedCommand("silent.next")
+        public void next(CommandContext context) {
+            increment(context);
+        }
+
+        @Override
+        void counted(int number, CommandContext context) {}
+    }
+
+    static class ReviewedDesk extends Desk {
+        ReviewedDesk(Notes notes) {
+            super(notes);
+        }
+
+        @ReplicatedCommand("desk.reviewed")
+        @Deterministic(value = "No caller passes a note.", ignore = Deterministic.Kind.ATOMIC)
+        public void reviewed(List<String> none, CommandContext context) {
+            none.forEach(note -> write(note, context));
+        }
+    }
+
+    @Test
+    void startAcceptsACommandThatOnlySharesCodeWithAWriterOrIsMarkedAsHarmless() {
+        context(Notes.class, Receiver.class, NotingCounter.class, SilentCounter.class, ReviewedDesk.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     /** The analysis does not follow reflection. */

@@ -39,9 +39,9 @@ class JournalFormatTests {
     static class Notes extends Journal<Note> {
 
         @ReplicatedCommand(value = "notes.write", atomic = true)
-        public void write(int count, @Nullable CommandContext context) {
+        public void write(int count, int length, @Nullable CommandContext context) {
             for (int id = 0; id < count; id++) {
-                add(new Note(id, "note"), context);
+                add(new Note(id, "n".repeat(length)), context);
             }
         }
     }

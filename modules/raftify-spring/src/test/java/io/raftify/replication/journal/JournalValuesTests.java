@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Position;
@@ -18,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +54,15 @@ class JournalValuesTests {
     }
 
     @Component("notes")
-    static class Notes extends Journal<Note> {}
+    static class Notes extends Journal<Note> {
+
+        @ReplicatedCommand(value = "notes.writeLarge", atomic = true)
+        public void writeLarge(int count, @Nullable CommandContext context) {
+            for (int i = 0; i < count; i++) {
+                add(new Note("x".repeat(500_000)), context);
+            }
+        }
+    }
 
     class Receiver implements JournalReceiver<Note> {
 
@@ -165,6 +176,22 @@ class JournalValuesTests {
 
             await().atMost(PATIENCE).until(() -> notes.size() == 0);
             assertThat(batches).allMatch(batch -> batch.entries().size() < 10);
+        });
+    }
+
+    @Test
+    @Tag("extended")
+    void removalKeepsUpWithBatchesThatAreLargerThanAStep() {
+        Semaphore mayStore = new Semaphore(2);
+        beforeStore = batch -> mayStore.acquire();
+        run(context -> {
+            Notes notes = context.getBean(Notes.class);
+            List.of(30, 30, 1).forEach(count -> notes.writeLarge(count, null));
+
+            open.release();
+
+            await().atMost(PATIENCE).until(() -> notes.size() == 1);
+            mayStore.release();
         });
     }
 

@@ -26,6 +26,19 @@ public final class BulkStep {
     /** Counts an entry, with the stored value that was read for it. */
     public void count(@Nullable Object read) {
         entries++;
-        bytesRead += (budget == null ? ValueSize.NARROW : budget.sizes()).of(read);
+        bytesRead += sizeOf(read, budget);
+    }
+
+    /**
+     * The size that the running command counts for a value. Builds with different value types agree on it.
+     *
+     * @since 0.1.0
+     */
+    public static long sizeOf(Object value) {
+        return sizeOf(value, WriteBudget.current());
+    }
+
+    private static long sizeOf(@Nullable Object value, @Nullable WriteBudget budget) {
+        return (budget == null ? ValueSize.NARROW : budget.sizes()).of(value);
     }
 }

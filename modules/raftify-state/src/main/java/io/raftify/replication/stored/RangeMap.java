@@ -159,6 +159,7 @@ public class RangeMap<K, V> extends AbstractMap<K, V> implements NavigableMap<K,
 
     /**
      * Removes an entry without deserializing its value. So the command has the same effect in a build whose constructor rejects that value.
+     * The value does not count toward the limit of the command, so the caller must bound the sizes that it discards.
      *
      * @since 0.1.0
      */

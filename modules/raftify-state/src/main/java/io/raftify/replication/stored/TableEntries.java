@@ -152,7 +152,7 @@ final class TableEntries implements Entries {
         changes.checkWrite(field);
         TableRow row = get(position);
         if (row != null) {
-            changes.countWrite(field, position, row.bytes);
+            changes.countWrite(field, position, null);
             replace(position, row, null);
         }
     }
