@@ -3,7 +3,9 @@ package io.raftify.engine;
 import com.alipay.sofa.jraft.core.Elections;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
 import io.raftify.member.consensus.Replica;
+import io.raftify.storage.LogPosition;
 import java.util.Set;
 
 /** The engine's node as {@link Succession} sees it. */
@@ -15,8 +17,9 @@ record EngineCandidate(NodeImpl node, Replica replica) implements Succession.Can
     }
 
     @Override
-    public long lastIndex() {
-        return EngineInternals.log(node).getLastLogIndex();
+    public LogPosition endOfLog() {
+        LogId last = EngineInternals.log(node).getLastLogId(false);
+        return new LogPosition(last.getTerm(), last.getIndex());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.raftify.engine.LeaderPromise.Contact;
+import io.raftify.storage.LogPosition;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -26,7 +27,7 @@ final class Succession {
 
         Set<String> voters();
 
-        long lastIndex();
+        LogPosition endOfLog();
 
         /** Whether commands would have to wait if this member led. */
         boolean isBusy();
@@ -123,15 +124,15 @@ final class Succession {
     }
 
     /**
-     * Whether the engine may grant a peer's pre-vote request. Of two voters that stand at once, the one with the longer log goes on, or
-     * else the first in the order, so that they do not split the vote.
+     * Whether the engine may grant a peer's pre-vote request. Of two voters that stand at once, the one with the more up-to-date log
+     * goes on, or else the first in the order, so that they do not split the vote.
      */
     boolean admits(String peer, RequestVoteRequest preVote) {
         Vacancy vacancy = vacancy();
         if (vacancy == null || preVote.getLastLogTerm() != vacancy.after.term()) {
             return true;
         }
-        long lead = preVote.getLastLogIndex() - candidate.lastIndex();
+        int lead = new LogPosition(preVote.getLastLogTerm(), preVote.getLastLogIndex()).compareTo(candidate.endOfLog());
         synchronized (this) {
             if (lead == 0 && vacancy.asked && !vacancy.yielded && self.compareTo(peer) < 0) {
                 return false;

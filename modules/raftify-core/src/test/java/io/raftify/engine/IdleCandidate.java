@@ -1,5 +1,6 @@
 package io.raftify.engine;
 
+import io.raftify.storage.LogPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ final class IdleCandidate implements Succession.Candidate {
     static final long LAST_INDEX = 100;
 
     final List<Long> stoodIn = new ArrayList<>();
+    long lastTerm;
     boolean busy;
 
     /** For a member that has never lost a leader. */
@@ -26,8 +28,8 @@ final class IdleCandidate implements Succession.Candidate {
     }
 
     @Override
-    public long lastIndex() {
-        return LAST_INDEX;
+    public LogPosition endOfLog() {
+        return new LogPosition(lastTerm, LAST_INDEX);
     }
 
     @Override

@@ -30,6 +30,7 @@ class SuccessionTests {
             promise = new LeaderPromise(TIMEOUT, () -> storedTerm, () -> false, peer -> leaderDown, () -> nanos);
             succession = new Succession(name, TIMEOUT, promise, () -> storedTerm, candidate);
             promise.heard("n2", TERM, leaseWaived);
+            candidate.lastTerm = TERM;
         }
 
         /** The milliseconds at which it stands from now on. */
@@ -118,6 +119,19 @@ class SuccessionTests {
         assertThat(first.succession.asks()).isFalse();
         assertThat(first.turns()).isEmpty();
         assertThat(first.succession.asks()).isTrue();
+    }
+
+    @Test
+    void aVoterYieldsToALaterLastTermWhateverTheLengthOfItsOwnLog() {
+        leaderDown = true;
+        for (long peerIndex : List.of(IdleCandidate.LAST_INDEX, IdleCandidate.LAST_INDEX - 1)) {
+            Follower first = new Follower("n1", true);
+            first.candidate.lastTerm = TERM - 1;
+            assertThat(first.succession.asks()).isTrue();
+
+            assertThat(first.succession.admits("n3", preVote(peerIndex))).isTrue();
+            assertThat(first.succession.asks()).isFalse();
+        }
     }
 
     private static RequestVoteRequest preVote(long lastIndex) {

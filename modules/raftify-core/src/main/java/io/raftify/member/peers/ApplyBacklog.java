@@ -3,8 +3,10 @@ package io.raftify.member.peers;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.wire.MemberReport;
+import io.raftify.storage.LogPosition;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +19,7 @@ public final class ApplyBacklog {
 
     private final String self;
     private final PeerWatch peers;
+    private final LongUnaryOperator termAt;
     private final Lag lag = new Lag(0);
 
     /** The part of the lag in which the peers that are further have stood still too. */
@@ -28,9 +31,11 @@ public final class ApplyBacklog {
     private volatile boolean behind;
     private volatile boolean betterCandidateExists;
 
-    ApplyBacklog(String self, PeerWatch peers) {
+    /** @param termAt finds the term of an entry in this member's log */
+    ApplyBacklog(String self, PeerWatch peers, LongUnaryOperator termAt) {
         this.self = self;
         this.peers = peers;
+        this.termAt = termAt;
     }
 
     /**
@@ -78,12 +83,18 @@ public final class ApplyBacklog {
         }
     }
 
-    private static boolean isBetterCandidate(MemberReport peer, Consensus.State own, long delivered) {
+    private boolean isBetterCandidate(MemberReport peer, Consensus.State own, long delivered) {
         return delivered < Math.min(own.commitIndex(), peer.getAppliedIndex())
                 && peer.getAppliedIndex() >= peer.getCommitIndex()
-                && peer.getLastIndex() >= own.lastIndex()
                 && !peer.getReentering()
-                && PeerProbe.impediment(peer) == null;
+                && PeerProbe.impediment(peer) == null
+                && couldVoteFor(peer, own);
+    }
+
+    /** A former leader can have a longer log that ends in an earlier term, and such a log does not get this member's vote. */
+    private boolean couldVoteFor(MemberReport peer, Consensus.State own) {
+        LogPosition ownEnd = new LogPosition(termAt.applyAsLong(own.lastIndex()), own.lastIndex());
+        return PeerReports.position(peer).compareTo(ownEnd) >= 0;
     }
 
     public boolean isBehind() {

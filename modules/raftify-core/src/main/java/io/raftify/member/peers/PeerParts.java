@@ -46,7 +46,7 @@ public record PeerParts(
                 time,
                 incompatible,
                 apply.room().reserve()::describe);
-        ApplyBacklog backlog = new ApplyBacklog(self, watch);
+        ApplyBacklog backlog = new ApplyBacklog(self, watch, consensus::termAt);
         LogRetention retention = new LogRetention(
                 watch,
                 apply.schedule(),

@@ -87,11 +87,14 @@ public final class PeerProbe {
     public List<String> replicating(Collection<String> candidates, Predicate<List<String>> enough)
             throws InterruptedException {
         long index = consensus.state().commitIndex();
+        // A former leader's log can reach that index with entries that were never committed.
+        long term = consensus.termAt(index);
         return probe(
                         candidates,
                         report -> report.getRole() != MemberReport.ReportedRole.FAILED
                                 && !report.getDiskFull()
-                                && report.getLastIndex() >= index,
+                                && report.getLastIndex() >= index
+                                && PeerReports.position(report).term() >= term,
                         enough)
                 .passed();
     }

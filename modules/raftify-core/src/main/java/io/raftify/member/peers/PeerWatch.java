@@ -237,15 +237,15 @@ public final class PeerWatch {
         return report != null ? report.getInstance() : diskIdentity.diskOf(nodeId);
     }
 
-    /** Who could lead in place of this member: connected, not parked, with room; the one with the longest log first. */
+    /** Who could lead in place of this member: connected, not parked, with room; the one with the most up-to-date log first. */
     public List<String> successors() {
-        Comparator<String> longestLogFirst = Comparator.comparingLong(peer -> {
+        Comparator<String> byLog = Comparator.comparing(peer -> {
             Heard heard = reports.get(peer);
-            return heard == null ? 0 : -heard.report.getLastIndex();
+            return PeerReports.position(heard == null ? MemberReport.getDefaultInstance() : heard.report);
         });
         return members.now().voters().stream()
                 .filter(peer -> !peer.equals(self) && transport.connected(peer) && !parked(peer) && !diskFull(peer))
-                .sorted(longestLogFirst)
+                .sorted(byLog.reversed())
                 .toList();
     }
 

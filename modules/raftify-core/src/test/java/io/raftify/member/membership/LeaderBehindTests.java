@@ -10,6 +10,8 @@ import io.raftify.node.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +47,28 @@ class LeaderBehindTests {
         cluster.stop("n1");
 
         cluster.assertServes("n2", Duration.ofSeconds(4));
+        cluster.assertBehind("n3");
+        cluster.assertAllCatchUp();
+    }
+
+    @Test
+    void memberDoesNotDeferToALongerLogOfAnEarlierTerm() {
+        cluster.state("n3").takes(WORK.multipliedBy(10));
+
+        leaveN3WithAFormerLeaderThatItCannotElect();
+
+        cluster.assertServes("n1", Duration.ofSeconds(10));
+        cluster.assertBehind("n3");
+        cluster.assertAllCatchUp();
+    }
+
+    @Test
+    void stalledMemberDefersOnlyBrieflyToALongerLogOfAnEarlierTerm() {
+        cluster.state("n3").takes(Duration.ofMinutes(10));
+
+        leaveN3WithAFormerLeaderThatItCannotElect();
+
+        cluster.assertServes("n1", Duration.ofSeconds(10));
         cluster.assertBehind("n3");
         cluster.assertAllCatchUp();
     }
@@ -103,6 +127,29 @@ class LeaderBehindTests {
         await().atMost(DEADLINE).until(() -> !cluster.member("n3").status().caughtUp());
         cluster.member("n1").transport().cut("n2");
         cluster.call("n1", 1, 1);
+    }
+
+    /** n3 has 1,200 commands to apply. n1 has applied them, and its log is longer, but it lacks the entries of n2's term. */
+    private void leaveN3WithAFormerLeaderThatItCannotElect() {
+        cluster.call("n1", 12, 100);
+        await().atMost(DEADLINE).until(() -> !cluster.member("n3").status().caughtUp());
+        cluster.members().cut("n1");
+        List<CompletableFuture<byte[]>> burst = Stream.generate(
+                        () -> cluster.member("n1").node.propose(new byte[1], Duration.ofMillis(500)))
+                .limit(200)
+                .toList();
+        await().atMost(DEADLINE).until(() -> burst.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+        cluster.call("n2", 1, 1, 1, DEADLINE);
+        long longest = cluster.member("n1").status().lastIndex();
+        assertThat(longest).isGreaterThan(cluster.member("n3").status().lastIndex());
+
+        cluster.member("n1").transport().heal("n3");
+        cluster.member("n3").transport().heal("n1");
+        await().atMost(DEADLINE)
+                .during(Duration.ofSeconds(1))
+                .until(() -> cluster.member("n3").status().peers().stream()
+                        .anyMatch(peer -> peer.nodeId().equals("n1") && peer.lastIndex() == longest));
+        cluster.stop("n2");
     }
 
     private String awaitLeader() {

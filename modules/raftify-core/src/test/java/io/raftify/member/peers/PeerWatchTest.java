@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftify.fuzz.Fuzz;
 import io.raftify.member.ConnectedTransport;
+import io.raftify.member.consensus.Consensus;
+import io.raftify.member.consensus.Membership;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.PeerStatus;
@@ -12,6 +14,7 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
 import io.raftify.storage.memory.InMemoryMemberStore;
 import io.raftify.transport.MemberTransport;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,6 +94,39 @@ class PeerWatchTest {
         unreachable.add("n2");
 
         assertThat(watch.addresses()).isEmpty();
+    }
+
+    @Test
+    void successorWithALaterLastTermPrecedesOneWithALongerLog() {
+        MemberReport.Builder formerLeader = inTerm(3).toBuilder().setLastTerm(2).setLastIndex(50);
+        reports.put("n2", formerLeader.build().toByteString());
+        reports.put("n3", inTerm(3).toBuilder().setLastTerm(3).build().toByteString());
+        watch.ask(true);
+        assertThat(watch.successors()).containsExactly("n3", "n2");
+
+        reports.put("n2", formerLeader.setLastTerm(3).build().toByteString());
+        watch.ask(true);
+
+        assertThat(watch.successors()).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void longerLogOfAnEarlierTermDoesNotCountAsHoldingTheCommittedEntries() throws InterruptedException {
+        Consensus leader = (Consensus) Proxy.newProxyInstance(
+                Consensus.class.getClassLoader(),
+                new Class<?>[] {Consensus.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "state" -> new Consensus.State(1, 12, 12, 12, Membership.NONE);
+                    case "termAt" -> 3L;
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+        reports.put("n2", inTerm(3).toBuilder().setLastTerm(2).setLastIndex(50).build().toByteString());
+        reports.put("n3", inTerm(3).toBuilder().setLastTerm(3).build().toByteString());
+
+        List<String> replicating = new PeerProbe(settings, watch, leader, () -> 12)
+                .replicating(List.of("n2", "n3"), passed -> passed.contains("n3"));
+
+        assertThat(replicating).containsExactly("n3");
     }
 
     @Test
