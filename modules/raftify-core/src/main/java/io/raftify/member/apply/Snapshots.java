@@ -109,11 +109,22 @@ public final class Snapshots {
         }
         try {
             applier.requireStorable();
-            // With a disk so full that not even a directory can be made, the engine would end the member.
-            room.checkForSnapshot();
+            requireRoom();
             consensus.snapshot(this::ended);
         } catch (IOException notNow) {
             ended(String.valueOf(notNow.getMessage()));
+        }
+    }
+
+    /** With a disk so full that not even a directory can be made, the engine would end the member. */
+    private void requireRoom() throws IOException {
+        try {
+            room.checkForSnapshot();
+        } catch (IOException full) {
+            // Otherwise the apply thread would wait for this checkpoint. The schedule is not told, because it would then
+            // suspend snapshots although the space may return at once.
+            applier.checkpoints().snapshotFailed(String.valueOf(full.getMessage()));
+            throw full;
         }
     }
 
