@@ -61,6 +61,17 @@ public record ApplyParts(
         return applier.awaitsCheckpoint() ? applied.known() : Math.max(engine.appliedIndex(), applied.known());
     }
 
+    /**
+     * The last entry in the state. Unlike {@link #deliveredIndex}, it leaves out the entries that the member has passed over, and grows while
+     * the member returns to them. Does not block.
+     */
+    public long stateIndex(Consensus.State engine) {
+        // In this order: the member stops before the engine counts an entry that it passes over.
+        long delivered = deliveredIndex(engine);
+        long stoppedAt = applier.stoppedAt();
+        return stoppedAt == Replica.NOT_STOPPED ? delivered : Math.max(stoppedAt, applied.known());
+    }
+
     /** The last index in the stored log or snapshot, also after the engine has stopped. */
     public long storedIndex(Consensus consensus) {
         return Math.max(consensus.storedIndex(), applier.snapshotIndex());

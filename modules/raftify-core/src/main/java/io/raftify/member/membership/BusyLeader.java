@@ -47,14 +47,14 @@ public final class BusyLeader {
     /**
      * Call several times a second, also on a follower, so that the lag is known at its election. May block briefly.
      *
-     * @param delivered the last entry that this member has applied or passed over
+     * @param applied the last entry in this member's state. Commands also wait for the entries that it has only passed over
      */
-    public synchronized void check(long delivered, FurthestVoter others) {
-        behind = !lag.catchesUp(delivered, others.appliedIndex()) && (behind || lag.isLong());
+    public synchronized void check(long applied, FurthestVoter others) {
+        behind = !lag.catchesUp(applied, others.appliedIndex()) && (behind || lag.isLong());
         long term = consensus.storedTerm();
         if (consensus.role() == Role.LEADER) {
             checkQuery(term);
-            checkReplay(term, delivered, others);
+            checkReplay(term, applied, others);
         }
     }
 
@@ -73,21 +73,21 @@ public final class BusyLeader {
     }
 
     /** The better voter may start only after the election, so this check continues until the term's first entry is applied. */
-    private void checkReplay(long term, long delivered, FurthestVoter others) {
-        if (term == begunTerm || consensus.termAt(delivered) == term) {
+    private void checkReplay(long term, long applied, FurthestVoter others) {
+        if (term == begunTerm || consensus.termAt(applied) == term) {
             begunTerm = term;
             return;
         }
         String successor = others.successor();
         if (behind
                 && successor != null
-                && others.appliedIndex() > delivered
+                && others.appliedIndex() > applied
                 && !queries.inLongQuery().getAsBoolean()) {
             if (announcedTerm != term) {
                 announcedTerm = term;
                 log.info(
                         "This leader has applied the log up to entry {}, so it hands over to {}, which has reached entry {}",
-                        delivered,
+                        applied,
                         successor,
                         others.appliedIndex());
             }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.consensus.Consensus;
-import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
@@ -66,12 +65,8 @@ record Observer(
 
     private Indexes indexes() {
         Consensus.State engine = consensus.peek();
-        // In this order: the member stops before the engine counts an entry that it passes over.
         long delivered = apply.deliveredIndex(engine);
-        long stoppedAt = apply.applier().stoppedAt();
-        long applied = stoppedAt == Replica.NOT_STOPPED
-                ? delivered
-                : Math.max(stoppedAt, apply.applied().known());
+        long applied = apply.stateIndex(engine);
         return new Indexes(
                 engine.lastIndex(),
                 apply.storedIndex(consensus),

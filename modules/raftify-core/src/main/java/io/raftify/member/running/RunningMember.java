@@ -315,9 +315,8 @@ public final class RunningMember implements Replica, PeerRules {
                 changes.transfer().leadNoMore("unable to write checkpoints");
             }
             Consensus.State state = consensus.state();
-            long delivered = apply.deliveredIndex(state);
-            changes.busyLeader().check(delivered, progress.furthestVoter());
-            peers.backlog().check(state, delivered);
+            changes.busyLeader().check(apply.stateIndex(state), progress.furthestVoter());
+            peers.backlog().check(state, apply.deliveredIndex(state));
             peers.replication().check(state);
             peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());

@@ -8,7 +8,6 @@ import io.raftify.member.common.FailStop;
 import io.raftify.member.common.KnownLeader;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
-import io.raftify.member.consensus.Replica;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
@@ -94,8 +93,7 @@ final class StatusView {
         // Read after the engine's index: what it passes over counts as applied there only after the member is parked.
         Parking.Parked parked = parking.parked();
         // The engine counts a command some moments after its caller has the result.
-        long stoppedAt = applier.stoppedAt();
-        long appliedIndex = stoppedAt == Replica.NOT_STOPPED ? apply.deliveredIndex(log) : stoppedAt;
+        long appliedIndex = apply.stateIndex(log);
         String failure = failStop.reason();
         return new NodeStatus(
                 settings.nodeId(),
