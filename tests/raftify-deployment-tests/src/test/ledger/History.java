@@ -5,6 +5,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
@@ -19,13 +20,18 @@ public class History {
     @ReplicatedState
     private final StoredMap<Integer, String> rows = StoredMap.create();
 
+    @Value("${ledger.history-padding:0}")
+    private int padding;
+
     /** The timeout is long, because a member that has just started would refuse a burst otherwise. */
     @ReplicatedCommand(value = "history.append", timeout = "50s")
     public CompletableFuture<Integer> append() {
         Work.spend();
         commands++;
-        rows.put(commands, "row " + commands);
-        return CompletableFuture.completedFuture(commands);
+        rows.put(commands, "row " + commands + " ".repeat(padding));
+        int result = commands;
+        result = -result; // +RESULT
+        return CompletableFuture.completedFuture(result);
     }
 
     @ReplicatedQuery

@@ -293,6 +293,7 @@ public final class Deployment implements Referee, AutoCloseable {
         }
         run().steppingAside.applied(applied);
         shell.read(applied.entry(), applied);
+        watch().passOnDueSnapshot();
         shell.runPosted();
     }
 

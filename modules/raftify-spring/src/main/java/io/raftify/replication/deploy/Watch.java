@@ -209,13 +209,21 @@ final class Watch {
         if (readersWait && (costsNothing || shell.digests.budget().isAvailable())) {
             shell.step(new Event.ReaderWaits());
         }
-        if (snapshotDue) {
-            snapshotDue = false;
-            shell.step(new Event.SnapshotDue());
-        }
+        passOnDueSnapshot();
         if (comparisonDue && shell.ledTerm() != 0 && now - comparedAt > COMPARISON_NANOS) {
             comparedAt = now;
             shell.step(new Event.ComparisonDue());
+        }
+    }
+
+    /**
+     * Also called after each entry. No {@link #look} happens while the member applies the entries that it has passed over, and only a
+     * snapshot releases their rows from the heap.
+     */
+    void passOnDueSnapshot() {
+        if (snapshotDue) {
+            snapshotDue = false;
+            shell.step(new Event.SnapshotDue());
         }
     }
 
