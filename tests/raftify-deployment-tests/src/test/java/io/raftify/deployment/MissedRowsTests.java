@@ -28,8 +28,8 @@ class MissedRowsTests {
     }
 
     private static void returnWith(Edit edit) throws IOException {
-        try (LedgerCluster cluster =
-                new LedgerCluster("missed-rows-" + edit, "ledger.history=true", "ledger.history-padding=" + ROW_BYTES)) {
+        try (LedgerCluster cluster = new LedgerCluster(
+                "missed-rows-" + edit, "ledger.history=true", "ledger.history-padding=" + ROW_BYTES)) {
             Build next = Build.compile(Set.of(edit), cluster.work);
             cluster.start(Build.compile(Set.of(), cluster.work));
             cluster.members.forEach(member -> member.require("work false"));

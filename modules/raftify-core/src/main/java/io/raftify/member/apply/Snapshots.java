@@ -121,7 +121,8 @@ public final class Snapshots {
         try {
             room.checkForSnapshot();
         } catch (IOException full) {
-            // Otherwise the apply thread would wait for this checkpoint. The schedule is not told, because it would then
+            // Otherwise the apply thread would wait for this checkpoint. The schedule is not told, because it would
+            // then
             // suspend snapshots although the space may return at once.
             applier.checkpoints().snapshotFailed(String.valueOf(full.getMessage()));
             throw full;

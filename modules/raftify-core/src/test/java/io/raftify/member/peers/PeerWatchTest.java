@@ -120,7 +120,9 @@ class PeerWatchTest {
                     case "termAt" -> 3L;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        reports.put("n2", inTerm(3).toBuilder().setLastTerm(2).setLastIndex(50).build().toByteString());
+        reports.put(
+                "n2",
+                inTerm(3).toBuilder().setLastTerm(2).setLastIndex(50).build().toByteString());
         reports.put("n3", inTerm(3).toBuilder().setLastTerm(3).build().toByteString());
 
         List<String> replicating = new PeerProbe(settings, watch, leader, () -> 12)
