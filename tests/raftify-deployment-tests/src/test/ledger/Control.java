@@ -20,8 +20,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -43,16 +46,19 @@ class Control implements SmartInitializingSingleton {
     private final RaftLocks locks;
     private final ObjectProvider<RaftNode> member;
     private final ObjectProvider<History> history;
+    private final ObjectProvider<Bulk> bulk;
     private final ObjectProvider<SlowSnapshots> slowSnapshots;
     private final HttpServer server;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
     private final ProbedReadiness probed = new ProbedReadiness();
+    private final Semaphore queryEnds = new Semaphore(0);
 
     Control(
             Ledger ledger,
             RaftLocks locks,
             ObjectProvider<RaftNode> member,
             ObjectProvider<History> history,
+            ObjectProvider<Bulk> bulk,
             ObjectProvider<SlowSnapshots> slowSnapshots,
             @Value("${ledger.port}") int port)
             throws IOException {
@@ -60,6 +66,7 @@ class Control implements SmartInitializingSingleton {
         this.locks = locks;
         this.member = member;
         this.history = history;
+        this.bulk = bulk;
         this.slowSnapshots = slowSnapshots;
         this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), BACKLOG);
     }
@@ -111,6 +118,14 @@ class Control implements SmartInitializingSingleton {
             case "work" -> run(() -> Work.enabled = Boolean.parseBoolean(subject));
             case "history" -> run(() -> writeHistory(Integer.parseInt(subject)));
             case "history-sizes" -> history.getObject().sizes();
+            case "lag" -> run(() -> Work.lagMillis = Long.parseLong(subject));
+            case "keep" -> run(() -> bulk.getObject().keep(randomBytes(subject)));
+            case "pass" -> pass(randomBytes(subject));
+            case "burst" -> run(() -> beginBurst(Integer.parseInt(subject)));
+            case "bulk-sizes" -> bulk.getObject().sizes();
+            case "begin-query" -> run(this::beginQuery);
+            case "end-query" -> run(queryEnds::release);
+            case "log" -> log();
             case "slow-snapshots" -> run(() -> slowSnapshots.getObject().delayBy(Integer.parseInt(subject)));
             case "hand-over" -> member.getObject().handOverLeadership(Duration.ofSeconds(5));
             case "standbys" -> member.getObject().deployment().standbys();
@@ -144,6 +159,44 @@ class Control implements SmartInitializingSingleton {
         open.forEach(CompletableFuture::join);
     }
 
+    private static byte[] randomBytes(String size) {
+        byte[] bytes = new byte[Integer.parseInt(size)];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return bytes;
+    }
+
+    private long pass(byte[] block) {
+        try {
+            return bulk.getObject().pass(block, null).join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RaftException cause ? cause : failed;
+        }
+    }
+
+    /** Does not wait for the outcomes. */
+    private void beginBurst(int commands) {
+        for (int i = 0; i < commands; i++) {
+            bulk.getObject().pass(new byte[0], null);
+        }
+    }
+
+    /** Returns once the query runs. */
+    private void beginQuery() {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Runnable reading = () -> {
+            begun.complete(null);
+            queryEnds.acquireUninterruptibly();
+        };
+        CompletableFuture<Void> ended =
+                CompletableFuture.runAsync(() -> bulk.getObject().readWhile(reading), server.getExecutor());
+        CompletableFuture.anyOf(begun, ended).join();
+    }
+
+    private String log() {
+        NodeStatus status = member.getObject().status();
+        return "entries %d to %d, term %d".formatted(status.firstIndex(), status.lastIndex(), status.term());
+    }
+
     private static String summary(List<String> lines) {
         return lines.size() + " " + lines.hashCode();
     }
@@ -156,10 +209,11 @@ class Control implements SmartInitializingSingleton {
     private String status(Function<NodeStatus, Readiness> rule) {
         RaftNode node = member.getIfAvailable();
         if (node == null) {
-            return started + " " + started + " null client";
+            return started + " " + started + " null 0 client";
         }
         NodeStatus status = node.status();
         Readiness readiness = rule.apply(status);
-        return started + " " + (started && readiness.ready()) + " " + status.leaderId() + " " + readiness.reason();
+        return started + " " + (started && readiness.ready()) + " " + status.leaderId() + " "
+                + status.appliedIndex() + " " + readiness.reason();
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
@@ -22,11 +23,17 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Skips the test, saying why, where this user may not mount one. */
     public static SmallDisk mount(Path directory, int megabytes) throws Exception {
-        Files.createDirectories(directory);
+        Optional<SmallDisk> disk = tryMount(directory, megabytes);
         Assumptions.assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "tmpfs", directory.toString()),
-                "SKIPPED: a full disk cannot be tried, since this user may not mount a small tmpfs");
-        return new SmallDisk(directory);
+                disk.isPresent(), "SKIPPED: a full disk cannot be tried, since this user may not mount a small tmpfs");
+        return disk.orElseThrow();
+    }
+
+    public static Optional<SmallDisk> tryMount(Path directory, int megabytes) throws IOException, InterruptedException {
+        Files.createDirectories(directory);
+        return run("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "tmpfs", directory.toString())
+                ? Optional.of(new SmallDisk(directory))
+                : Optional.empty();
     }
 
     public Path directory() {
@@ -52,6 +59,12 @@ public final class SmallDisk implements AutoCloseable {
         Files.write(ballast, new byte[Math.toIntExact(bytes)]);
     }
 
+    public void resize(long megabytes) throws InterruptedException {
+        assertThat(run("mount", "-o", "remount,size=" + megabytes + "m", directory.toString()))
+                .as("resized")
+                .isTrue();
+    }
+
     public void makeRoom() throws IOException {
         Files.deleteIfExists(ballast);
     }
@@ -61,7 +74,7 @@ public final class SmallDisk implements AutoCloseable {
         assertThat(run("umount", directory.toString())).as("unmounted").isTrue();
     }
 
-    private static boolean run(String... command) throws Exception {
+    private static boolean run(String... command) throws InterruptedException {
         Process process;
         try {
             process = new ProcessBuilder(command).inheritIO().start();

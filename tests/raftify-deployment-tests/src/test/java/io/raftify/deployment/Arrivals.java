@@ -35,10 +35,10 @@ final class Arrivals {
             new ThreadPoolExecutor(0, MAX_OPEN_CALLS, 10, TimeUnit.SECONDS, new SynchronousQueue<>());
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-    Arrivals(LedgerCluster cluster, Traffic traffic) {
+    Arrivals(LedgerCluster cluster, Traffic traffic, LargeCommands large) {
         this.traffic = traffic;
         this.probes = cluster.members.stream()
-                .map(member -> new Probe(cluster, member))
+                .map(member -> new Probe(cluster, large, member))
                 .toList();
         // Each probe can block one thread.
         this.timers = Executors.newScheduledThreadPool(probes.size() + 1);

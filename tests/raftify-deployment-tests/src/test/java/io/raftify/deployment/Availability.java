@@ -20,11 +20,24 @@ final class Availability {
         /** "Availability" in docs/guarantees.md promises calls only while a majority is up. */
         NO_MAJORITY,
         /** Every running member must first catch up after a restart or a pause. See "Capacity" in docs/production.md. */
-        NO_CURRENT_STATE
+        NO_CURRENT_STATE,
+        /**
+         * The majority needs a member that has a short disk and a large backlog, so that member stores no further commands. See "A member
+         * that is behind" in docs/guarantees.md.
+         */
+        HELD_BACK
     }
 
-    /** A time in which a member ran without a restart or a pause. It excludes {@code to}. */
-    record Uptime(String member, long from, long to) {
+    /**
+     * A time in which a member ran without a restart or a pause, and was not cut off from the leader. It excludes {@code to}.
+     *
+     * @param slowed whether a fault kept the member from running commands at full speed
+     */
+    record Uptime(String member, long from, long to, boolean slowed) {
+
+        Uptime(String member, long from, long to) {
+            this(member, from, to, false);
+        }
 
         boolean contains(long time) {
             return from <= time && time < to;
@@ -45,13 +58,16 @@ final class Availability {
     final long to;
 
     private final List<Uptime> uptimes;
+    private final List<Uptime> backlogs;
     private final Set<Long> successes;
 
     /** The part of each uptime after the member has shown that it has the current state. */
     private final List<Uptime> current = new ArrayList<>();
 
-    Availability(List<Uptime> uptimes, List<Call> calls, long from, long to) {
+    /** @param backlogs the times in which a member on a small volume had more large commands to run than it has to store */
+    Availability(List<Uptime> uptimes, List<Uptime> backlogs, List<Call> calls, long from, long to) {
         this.uptimes = uptimes;
+        this.backlogs = backlogs;
         this.from = from;
         this.to = to;
         this.successes =
@@ -67,7 +83,8 @@ final class Availability {
 
     /** A member is no further behind than its linearizable query takes. */
     private static boolean showsCurrentState(Call call, Uptime uptime) {
-        return call.verb() == Verb.READ
+        return !uptime.slowed()
+                && call.verb() == Verb.READ
                 && call.returnedPromptly()
                 && call.caller().equals(uptime.member())
                 && uptime.contains(call.start())
@@ -91,10 +108,15 @@ final class Availability {
     }
 
     Optional<Excuse> excuseAt(long time) {
-        if (runningAt(time).size() < MAJORITY) {
+        Set<String> running = runningAt(time);
+        if (running.size() < MAJORITY) {
             return Optional.of(Excuse.NO_MAJORITY);
         }
-        return currentAt(time).isEmpty() ? Optional.of(Excuse.NO_CURRENT_STATE) : Optional.empty();
+        if (currentAt(time).isEmpty()) {
+            return Optional.of(Excuse.NO_CURRENT_STATE);
+        }
+        running.removeAll(membersAt(time, backlogs));
+        return running.size() < MAJORITY ? Optional.of(Excuse.HELD_BACK) : Optional.empty();
     }
 
     List<Gap> gapsOfAtLeast(Duration limit) {
@@ -130,6 +152,7 @@ final class Availability {
         NavigableSet<Long> instants = new TreeSet<>(successes);
         instants.addAll(List.of(from, to));
         uptimes.forEach(uptime -> instants.addAll(List.of(uptime.from(), uptime.to())));
+        backlogs.forEach(backlog -> instants.addAll(List.of(backlog.from(), backlog.to())));
         current.forEach(period -> instants.add(period.from()));
         return instants.subSet(from, true, to, true);
     }

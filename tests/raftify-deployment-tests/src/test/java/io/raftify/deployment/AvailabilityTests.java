@@ -19,6 +19,7 @@ class AvailabilityTests {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private final List<Call> calls = new ArrayList<>(List.of(call("n1", Verb.READ, -1, 0, "RETURNED 0 1")));
+    private final List<Uptime> backlogs = new ArrayList<>();
 
     @Test
     void acceptsPausesBelowTheLimit() {
@@ -65,6 +66,24 @@ class AvailabilityTests {
     }
 
     @Test
+    void backlogExcusesAnOutageOnlyWhileTheMajorityNeedsThatMember() {
+        backlogs.add(up("n3", 2, 20));
+        Availability availability = availability(up("n1", -1, 99), up("n2", -1, 10), up("n3", -1, 99));
+
+        assertThat(availability.gapsOfAtLeast(LIMIT)).containsExactly(gap(0, 10), gap(20, 30));
+        assertThat(availability.excused()).isEqualTo(Map.of(Excuse.HELD_BACK, Duration.ofSeconds(10)));
+    }
+
+    @Test
+    void slowedMemberCountsTowardTheMajorityButLosesTheCurrentState() {
+        calls.add(call("n1", Verb.READ, 10, 11, "RETURNED 0 1"));
+        Uptime slowed = new Uptime("n1", nanos(10), nanos(99), true);
+
+        assertThat(availability(up("n1", -1, 10), slowed, up("n2", -1, 99)).excused())
+                .isEqualTo(Map.of(Excuse.NO_CURRENT_STATE, Duration.ofSeconds(20)));
+    }
+
+    @Test
     void timelineShowsTheFaultsAndTheCommandsOfEachSecond() {
         succeedAt(2, 2, 26);
         calls.add(call("n1", Verb.PAY, 1, 2, "UNKNOWN timeout"));
@@ -86,7 +105,7 @@ class AvailabilityTests {
     }
 
     private Availability availability(Uptime... uptimes) {
-        return new Availability(List.of(uptimes), calls, 0, nanos(30));
+        return new Availability(List.of(uptimes), backlogs, calls, 0, nanos(30));
     }
 
     private static Uptime up(String member, int from, int to) {

@@ -19,6 +19,18 @@ final class BusyCluster {
         void run(BusyCluster busy) throws IOException, InterruptedException;
     }
 
+    /**
+     * What the members have before the load begins.
+     *
+     * @param history the number of commands that the log holds
+     * @param heapBlocks the size of the heap state, in blocks of {@link LargeCommands#BYTES}
+     * @param volumeMegabytes the size of each volume, or 0 for ordinary directories
+     */
+    record Setup(int history, int heapBlocks, int volumeMegabytes) {
+
+        static final Setup EMPTY = new Setup(0, 0, 0);
+    }
+
     /** Some command must succeed within this time. */
     private static final Duration OUTAGE = Duration.ofSeconds(5);
 
@@ -30,42 +42,48 @@ final class BusyCluster {
 
     final LedgerCluster cluster;
     final Traffic traffic;
+    final LargeCommands large;
     final Arrivals arrivals;
 
-    private final int history;
+    private final Setup setup;
     private long from = System.nanoTime();
     private @Nullable Long to;
 
-    private BusyCluster(LedgerCluster cluster, int history) {
+    private BusyCluster(LedgerCluster cluster, Setup setup) {
         this.cluster = cluster;
-        this.history = history;
+        this.setup = setup;
         this.traffic = new Traffic(cluster);
-        this.arrivals = new Arrivals(cluster, traffic);
+        this.large = new LargeCommands(cluster);
+        this.arrivals = new Arrivals(cluster, traffic, large);
     }
 
     /**
      * Runs the scenario under load. A failure has the timeline in its message. The timeline, the calls and the members' logs stay in
      * {@code target/deployments}.
-     *
-     * @param history the number of commands that the log holds before the load begins
      */
-    static void run(String name, int history, List<String> properties, Scenario scenario)
+    static void run(String name, Setup setup, List<String> properties, Scenario scenario)
             throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(properties);
-        all.add("ledger.history=true");
+        all.addAll(List.of("ledger.history=true", "ledger.bulk=true"));
         try (LedgerCluster cluster = new LedgerCluster(name, all.toArray(String[]::new))) {
+            if (setup.volumeMegabytes() > 0) {
+                cluster.mountVolumes(setup.volumeMegabytes());
+            }
             cluster.start(Build.compile(Set.of(Edit.COSTLY), cluster.work));
-            withoutCost(cluster, () -> writeHistory(cluster, history));
-            new BusyCluster(cluster, history).observe(scenario);
+            withoutCost(cluster, () -> prepare(cluster, setup));
+            new BusyCluster(cluster, setup).observe(scenario);
         }
     }
 
-    private static void writeHistory(LedgerCluster cluster, int commands) {
+    private static void prepare(LedgerCluster cluster, Setup setup) {
         Instance leader = cluster.leader();
-        for (int left = commands; left > 0; left -= HISTORY_PER_REQUEST) {
+        for (int block = 0; block < setup.heapBlocks(); block++) {
+            leader.require("keep " + LargeCommands.BYTES);
+        }
+        for (int left = setup.history(); left > 0; left -= HISTORY_PER_REQUEST) {
             leader.require("history " + Math.min(left, HISTORY_PER_REQUEST));
         }
-        cluster.log("the log holds " + commands + " commands");
+        cluster.log("the log holds " + setup.history() + " commands");
     }
 
     private void observe(Scenario scenario) throws IOException, InterruptedException {
@@ -133,8 +151,9 @@ final class BusyCluster {
         for (Instance member : cluster.members) {
             assertThat(member.require("history-sizes"))
                     .as("the commands and rows of the history on %s", member)
-                    .isEqualTo(history + " " + history);
+                    .isEqualTo(setup.history() + " " + setup.history());
         }
+        large.verify(setup.heapBlocks());
         return traffic.finishAndVerify();
     }
 
@@ -162,7 +181,10 @@ final class BusyCluster {
         List<Uptime> uptimes = arrivals.probes.stream()
                 .flatMap(probe -> probe.uptimes().stream())
                 .toList();
-        Availability availability = new Availability(uptimes, calls, from, to == null ? System.nanoTime() : to);
+        List<Uptime> backlogs = arrivals.probes.stream()
+                .flatMap(probe -> probe.backlogs().stream())
+                .toList();
+        Availability availability = new Availability(uptimes, backlogs, calls, from, to == null ? System.nanoTime() : to);
         return new Timeline(availability, calls, List.copyOf(cluster.events));
     }
 }

@@ -2,6 +2,7 @@ package io.raftify.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.deployment.BusyCluster.Setup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,25 +14,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Kills, pauses and restarts members, transfers the leadership and rolls out a build, while calls arrive at 70% of the capacity. The next
- * fault does not wait until a member has caught up. For a longer series, run
+ * Kills, pauses, slows and restarts members, cuts their links, transfers the leadership and rolls out a build, while calls arrive at 70% of
+ * the capacity. The volumes are as small as the manual allows. The next fault does not wait until a member has caught up. After the last
+ * fault, all members must become ready without an operator. For a longer series, run
  * {@code .ci/run busy -Dtest=BusyDayTests -Draftify.test.seed=100 -Draftify.rounds=20}.
  *
  * <p>Every answer must agree with the final state, and some command must succeed in every 5 s. The only exceptions are those of
  * {@link Availability.Excuse}. The manual has further ones, which this test does not grant:
  *
  * <ul>
- *   <li>A stalled leader can stay for up to 80 s. The day has no long query, no backup and no slow disk.
+ *   <li>A stalled leader can stay for up to 80 s. The day has no backup and no slow disk, and only followers run long queries.
  *   <li>A leader can be unverified after a crash during a deployment, or after a result has varied. The rollout meets no fault, and all
  *       commands are deterministic.
- *   <li>A switch to a build that changes results pauses commands for one copy and one snapshot. The state is small, so those must fit into
- *       the limit.
- *   <li>A member that replays does not install the leader's snapshot before its batch ends. No member is down for long enough to need one.
+ *   <li>A switch to a build that changes results pauses commands for one copy and one snapshot. Those must fit into the limit.
+ *   <li>A member that replays does not install the leader's snapshot before its batch ends. Only a member that was held back needs one.
  * </ul>
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 class BusyDayTests {
+
+    /** A heap state of 24 MB. */
+    private static final int HEAP_BLOCKS = 48;
+
+    /** "Disk" in docs/production.md asks for 200 MB, the reserve of 64 MB, and 3.25 times a table file of up to 8 MB. */
+    private static final int VOLUME_MEGABYTES = 290;
 
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
@@ -43,7 +50,7 @@ class BusyDayTests {
     void everyAnswerStaysTrueAndAMajorityWithTheCurrentStateServes(long seed) throws IOException, InterruptedException {
         DayPlan plan = DayPlan.of(seed);
         System.out.println("seed " + seed + ": " + plan);
-        BusyCluster.run("busy-" + seed, plan.history(), List.of(), busy -> {
+        BusyCluster.run("busy-" + seed, new Setup(plan.history(), HEAP_BLOCKS, VOLUME_MEGABYTES), List.of(), busy -> {
             new BusyDay(busy).run(plan, busy.compile(plan.edit()));
             Audit audit = busy.finishAndVerify();
 

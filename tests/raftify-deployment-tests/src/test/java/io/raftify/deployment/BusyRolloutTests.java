@@ -3,6 +3,7 @@ package io.raftify.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import io.raftify.deployment.BusyCluster.Setup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ class BusyRolloutTests {
 
     @Test
     void buildThatChangesNoResultFailsNoCallAndPausesCommandsBriefly() throws IOException, InterruptedException {
-        BusyCluster.run("busy-rollout", 0, List.of(), busy -> {
+        BusyCluster.run("busy-rollout", Setup.EMPTY, List.of(), busy -> {
             Build next = busy.compile(Edit.REFACTORING);
             new Rollout(busy.cluster, busy.traffic).deploy(next, leaderLast(busy), (step, moment, replaced) -> {});
             Audit audit = busy.finishAndVerify();
@@ -47,7 +48,7 @@ class BusyRolloutTests {
 
     @Test
     void buildWithSlowSnapshotsDecidesInTheEnd() throws IOException, InterruptedException {
-        BusyCluster.run("busy-slow-snapshots", 0, SLOW_SNAPSHOTS, busy -> {
+        BusyCluster.run("busy-slow-snapshots", Setup.EMPTY, SLOW_SNAPSHOTS, busy -> {
             switchWithSlowSnapshots(busy, Edit.REFACTORING);
 
             assertThat(busy.finishAndVerify().periods(Edit.FEE)).containsExactly(false);
@@ -56,7 +57,7 @@ class BusyRolloutTests {
 
     @Test
     void buildWhoseMembersStandByWithSlowCopiesDecidesInTheEnd() throws IOException, InterruptedException {
-        BusyCluster.run("busy-slow-copies", 0, SLOW_SNAPSHOTS, busy -> {
+        BusyCluster.run("busy-slow-copies", Setup.EMPTY, SLOW_SNAPSHOTS, busy -> {
             switchWithSlowSnapshots(busy, Edit.FEE);
 
             assertThat(busy.finishAndVerify().periods(Edit.FEE)).containsExactly(false, true);

@@ -18,18 +18,31 @@ record DayPlan(int history, List<Fault> faults, Edit edit, int rolloutAfter) {
     private static final int FURTHER_FAULTS = 2;
     private static final int MOST_FAULTS_AFTER_ROLLOUT = 2;
 
+    private static final List<Kind> OF_PROCESSES = List.of(Kind.KILL, Kind.PAUSE, Kind.GRACEFUL_RESTART, Kind.TRANSFER);
+
+    /** These faults come last. They cause snapshots or let members catch up, so a later kill leaves no member far behind. */
+    private static final List<Kind> WITH_BURSTS = List.of(Kind.LONG_QUERY, Kind.SLOW_FOLLOWER, Kind.CUT_LEADER);
+
     enum Kind {
         KILL,
         PAUSE,
         GRACEFUL_RESTART,
-        TRANSFER
+        TRANSFER,
+        /** Cuts the link between the leader and a follower. With victim 0, it cuts the link between the followers. */
+        CUT_LINK,
+        /** A follower runs a query, while more large commands arrive than its volume holds. */
+        LONG_QUERY,
+        /** A follower is slow, while large commands arrive. With victim 0, both followers are slow. */
+        SLOW_FOLLOWER,
+        /** The leader is cut off during a burst, while a follower is far behind. Then its successor crashes. */
+        CUT_LEADER
     }
 
     /**
      * One fault.
      *
      * @param victim 0 for the leader, and 1 or 2 for a follower. A transfer always begins at the leader
-     * @param millis how long the victim stays paused or down
+     * @param millis how long the victim stays paused, down or cut off
      * @param overlaps whether the next fault may come while the victim's JVM still starts
      * @param restMillis the time until the next fault
      */
@@ -37,19 +50,25 @@ record DayPlan(int history, List<Fault> faults, Edit edit, int rolloutAfter) {
 
     static DayPlan of(long seed) {
         Random random = Round.faults(seed);
-        List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+        List<Kind> kinds = new ArrayList<>(OF_PROCESSES);
         for (int i = 0; i < FURTHER_FAULTS; i++) {
-            kinds.add(kinds.get(random.nextInt(Kind.values().length)));
+            kinds.add(OF_PROCESSES.get(random.nextInt(OF_PROCESSES.size())));
         }
         Collections.shuffle(kinds, random);
         // The first kill leaves a member far behind, which the other faults then meet.
         List<Fault> faults = new ArrayList<>(List.of(draw(Kind.KILL, random)));
         kinds.forEach(kind -> faults.add(draw(kind, random)));
+        int beforeRollout = faults.size() - random.nextInt(MOST_FAULTS_AFTER_ROLLOUT + 1);
+        faults.add(1 + random.nextInt(beforeRollout), draw(Kind.CUT_LINK, random));
+        List<Kind> last = new ArrayList<>(WITH_BURSTS);
+        last.add(Kind.values()[random.nextInt(Kind.values().length)]);
+        Collections.shuffle(last, random);
+        last.forEach(kind -> faults.add(draw(kind, random)));
         return new DayPlan(
                 HISTORIES.get(Math.floorMod(seed, HISTORIES.size())),
                 faults,
                 seed % 2 == 0 ? Edit.FEE : Edit.REFACTORING,
-                faults.size() - random.nextInt(MOST_FAULTS_AFTER_ROLLOUT + 1));
+                beforeRollout + 1);
     }
 
     private static Fault draw(Kind kind, Random random) {

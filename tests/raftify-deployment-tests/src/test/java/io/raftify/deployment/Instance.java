@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A member or client process of the ledger. One thread starts and stops it; any may call it. */
 final class Instance {
 
-    record Status(boolean started, boolean ready, @Nullable String leader, String reason) {}
+    record Status(boolean started, boolean ready, @Nullable String leader, long appliedIndex, String reason) {}
 
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -120,14 +120,15 @@ final class Instance {
 
     private static Status statusFrom(Answer answer) {
         if (!answer.returned()) {
-            return new Status(false, false, null, answer.text());
+            return new Status(false, false, null, 0, answer.text());
         }
-        String[] parts = answer.text().split(" ", 4);
+        String[] parts = answer.text().split(" ", 5);
         return new Status(
                 Boolean.parseBoolean(parts[0]),
                 Boolean.parseBoolean(parts[1]),
                 parts[2].equals("null") ? null : parts[2],
-                parts[3]);
+                Long.parseLong(parts[3]),
+                parts[4]);
     }
 
     /** The result of a request that must succeed. */

@@ -1,8 +1,10 @@
 package io.raftify.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.raftify.member.FreePorts;
+import io.raftify.storage.SmallDisk;
 import io.raftify.test.network.Relay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,12 +43,16 @@ final class LedgerCluster implements AutoCloseable {
     /** The members that are partitioned from the others. */
     final Set<String> isolated = ConcurrentHashMap.newKeySet();
 
+    /** The pairs of members that cannot reach each other. */
+    final Set<Set<String>> cutLinks = ConcurrentHashMap.newKeySet();
+
     /** What the test has logged. */
     final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     private final List<Integer> raftPorts = FreePorts.find(NAMES.size());
     private final List<Integer> servicePorts = FreePorts.find(NAMES.size());
     private final List<Relay> relays = new ArrayList<>();
+    private final List<SmallDisk> volumes = new ArrayList<>();
     private final List<String> common;
     private final Path mail;
 
@@ -58,6 +64,18 @@ final class LedgerCluster implements AutoCloseable {
         common = new ArrayList<>(List.of(properties));
         common.addAll(
                 List.of("ledger.mail=" + mail, "spring.main.web-application-type=none", "spring.main.banner-mode=off"));
+    }
+
+    /** Gives each member a volume of that size. Where this user may not mount one, the members keep ordinary directories. */
+    void mountVolumes(int megabytes) throws IOException, InterruptedException {
+        for (String name : NAMES) {
+            SmallDisk.tryMount(dataOf(name), megabytes).ifPresent(volumes::add);
+        }
+        log(hasVolumes() ? "each volume has " + megabytes + " MB" : "no volume can be mounted, so the disks are ample");
+    }
+
+    boolean hasVolumes() {
+        return !volumes.isEmpty();
     }
 
     /** Starts the members, and one client of each further build. */
@@ -96,7 +114,11 @@ final class LedgerCluster implements AutoCloseable {
         if (from.equals(to)) {
             return "127.0.0.1:" + port;
         }
-        Relay relay = new Relay(from + "-" + to, () -> port, () -> isolated.contains(from) == isolated.contains(to));
+        Set<String> link = Set.of(from, to);
+        Relay relay = new Relay(
+                from + "-" + to,
+                () -> port,
+                () -> isolated.contains(from) == isolated.contains(to) && !cutLinks.contains(link));
         relays.add(relay);
         return relay.address();
     }
@@ -187,5 +209,6 @@ final class LedgerCluster implements AutoCloseable {
         instances().forEach(instance -> instance.process.kill());
         relays.forEach(Relay::close);
         instances().forEach(instance -> instance.process.awaitExit());
+        assertAll(volumes.stream().map(volume -> volume::close));
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.deployment;
 import io.raftify.deployment.Availability.Uptime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a load balancer knows about one member. The last answer counts until the next one, so a paused member still gets calls. */
@@ -10,13 +11,22 @@ final class Probe {
 
     final Instance member;
 
-    private final LedgerCluster cluster;
-    private final List<Uptime> ended = new ArrayList<>();
-    private volatile Instance.Status status;
-    private @Nullable Long runningSince;
+    /** Whether a fault keeps the member from the leader. */
+    volatile boolean cutOff;
 
-    Probe(LedgerCluster cluster, Instance member) {
+    /** Whether a fault keeps the member from running commands at full speed. */
+    volatile boolean slowed;
+
+    private final LedgerCluster cluster;
+    private final LargeCommands large;
+    private final Periods atFullSpeed = new Periods(false);
+    private final Periods atLowSpeed = new Periods(true);
+    private final Periods backlogs = new Periods(false);
+    private volatile Instance.Status status;
+
+    Probe(LedgerCluster cluster, LargeCommands large, Instance member) {
         this.cluster = cluster;
+        this.large = large;
         this.member = member;
         this.status = member.probe();
     }
@@ -50,22 +60,48 @@ final class Probe {
                 && (last.started() || last.leader() != null);
     }
 
-    /** Notes whether the member runs. This never waits for the member. */
+    /** Notes the member's condition. This never waits for the member. */
     synchronized void sample() {
-        boolean runs = runs();
-        if (runs && runningSince == null) {
-            runningSince = System.nanoTime();
-        } else if (!runs && runningSince != null) {
-            ended.add(new Uptime(member.name, runningSince, System.nanoTime()));
-            runningSince = null;
-        }
+        long now = System.nanoTime();
+        boolean counts = runs() && !cutOff;
+        boolean slow = slowed;
+        atFullSpeed.note(now, counts && !slow);
+        atLowSpeed.note(now, counts && slow);
+        backlogs.note(now, cluster.hasVolumes() && large.areBacklogAfter(status.appliedIndex()));
     }
 
     synchronized List<Uptime> uptimes() {
-        List<Uptime> all = new ArrayList<>(ended);
-        if (runningSince != null) {
-            all.add(new Uptime(member.name, runningSince, Long.MAX_VALUE));
+        return Stream.concat(atFullSpeed.stream(), atLowSpeed.stream()).toList();
+    }
+
+    synchronized List<Uptime> backlogs() {
+        return backlogs.stream().toList();
+    }
+
+    /** The times in which one condition has held. */
+    private final class Periods {
+
+        private final boolean slow;
+        private final List<Uptime> ended = new ArrayList<>();
+        private @Nullable Long since;
+
+        Periods(boolean slow) {
+            this.slow = slow;
         }
-        return all;
+
+        void note(long now, boolean holds) {
+            if (holds && since == null) {
+                since = now;
+            } else if (!holds && since != null) {
+                ended.add(new Uptime(member.name, since, now, slow));
+                since = null;
+            }
+        }
+
+        Stream<Uptime> stream() {
+            return since == null
+                    ? ended.stream()
+                    : Stream.concat(ended.stream(), Stream.of(new Uptime(member.name, since, Long.MAX_VALUE, slow)));
+        }
     }
 }
