@@ -114,6 +114,6 @@ final class CompactedPrefix implements InboundCalls.AppendHandler {
                     .setSuccess(true)
                     .build();
         }
-        return node.handleInstallSnapshot(request, done);
+        return appends.install(node, request, done);
     }
 }

@@ -13,7 +13,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
@@ -21,6 +24,7 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
@@ -76,6 +80,7 @@ final class JRaftConsensus implements Consensus {
     private final SnapshotHooks hooks = new SnapshotHooks();
     private final CommitNotices notices = new CommitNotices();
     private final LogMemory memory;
+    private final BacklogGate backlog;
     private final FixedThreadsExecutorGroup senders;
     private final InboundCalls inbound;
     private final ReadIndexRequest question;
@@ -129,11 +134,12 @@ final class JRaftConsensus implements Consensus {
         this.services = new MemberServices(parts, meta, lease, promise, succession);
         this.stateMachine = new EngineStateMachine(nodeId, parts.replica(), lease, services.log(), hooks);
         this.memory = new LogMemory(node, services.log(), notices);
+        this.backlog = new BacklogGate(node, services.log(), memory, parts.replica());
         services.beforeSnapshots(() -> hooks.install(node, stateMachine::appliedIndex));
         this.senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDERS, "raftify-" + nodeId + "-append-answers", 32_768, true);
         InboundCalls.AppendHandler guarded =
-                new CompactedPrefix(throttled(appends), hooks.requests()::appliedIndex, meta::getTerm);
+                new CompactedPrefix(new WithinDiskSpace(appends), hooks.requests()::appliedIndex, meta::getTerm);
         this.inbound = new InboundCalls(nodeId, node, parts.rules(), promise, succession, guarded, meta::getTerm);
         this.question = ReadIndexRequest.newBuilder()
                 .setGroupId(node.getGroupId())
@@ -146,20 +152,42 @@ final class JRaftConsensus implements Consensus {
         return parts.replica().mayLeadAlone() && role() == Role.CANDIDATE;
     }
 
-    /** Answers as the engine does when its log is busy; the leader retries after a heartbeat interval. */
-    private InboundCalls.AppendHandler throttled(InboundCalls.AppendHandler appends) {
-        return (target, request, done) -> {
+    /** Passes on what the leader sends, as far as this member's disk allows. */
+    private final class WithinDiskSpace implements InboundCalls.AppendHandler {
+
+        private final InboundCalls.AppendHandler appends;
+
+        WithinDiskSpace(InboundCalls.AppendHandler appends) {
+            this.appends = appends;
+        }
+
+        @Override
+        public @Nullable Message handle(NodeImpl target, AppendEntriesRequest request, RpcRequestClosure done) {
             if (!services.tables().acceptsCommands()
                     && MessageKind.describe(request).bringsCommands()) {
-                return RpcFactoryHelper.responseFactory()
-                        .newResponse(
-                                AppendEntriesResponse.getDefaultInstance(),
-                                RaftError.EBUSY,
-                                "The member cannot write its changed rows to disk");
+                return busy("The member cannot write its changed rows to disk");
+            }
+            if (!backlog.admit(request)) {
+                return busy("The member is behind, and keeps its disk space for its next snapshot");
             }
             memory.beforeAppend(request);
             return appends.handle(target, request, done);
-        };
+        }
+
+        /** The leader's snapshot needs the space of the log, and will replace the log anyway. */
+        @Override
+        public @Nullable Message install(NodeImpl target, InstallSnapshotRequest request, RpcRequestClosure done) {
+            if (request.getTerm() >= storedTerm()) {
+                hooks.retained().compactToNewest(EngineInternals.log(target));
+            }
+            return appends.install(target, request, done);
+        }
+
+        /** Answers as the engine does when its log is busy; the leader retries after a heartbeat interval. */
+        private static Message busy(String reason) {
+            return RpcFactoryHelper.responseFactory()
+                    .newResponse(AppendEntriesResponse.getDefaultInstance(), RaftError.EBUSY, "%s", reason);
+        }
     }
 
     @Override
@@ -187,6 +215,7 @@ final class JRaftConsensus implements Consensus {
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");
         }
         EngineInternals.announceCommitsThrough(node, notices);
+        memory.started();
         parts.store().activate();
         if (!node.getCurrentConf().contains(self)) {
             EngineInternals.resetCommitIndex(node);

@@ -29,10 +29,24 @@ final class LogMemory {
     private final AtomicBoolean checking = new AtomicBoolean();
     private volatile boolean closed;
 
+    /** The memory has every later entry that the engine has not applied. */
+    private volatile long droppedThrough;
+
     LogMemory(NodeImpl node, EngineLog store, CommitNotices notices) {
         this.node = node;
         this.store = store;
         this.notices = notices;
+    }
+
+    /** Call when the engine has started, because it reads none of the stored entries into its memory. */
+    void started() {
+        droppedThrough = store.getLastLogIndex();
+    }
+
+    /** False if the entries after that applied one certainly take at most that many bytes. Reads no entry. */
+    boolean mayExceedAfter(long applied, long bytes) {
+        // In this order, because a drop is noted before it happens.
+        return EngineInternals.bytesInMemory(node) > bytes || applied < droppedThrough;
     }
 
     /** Call before the engine handles the request. The engine drops what it applies, so it must not apply ahead of a replacement. */
@@ -74,6 +88,7 @@ final class LogMemory {
         long index = Math.min(committed, store.getLastLogIndex());
         LogEntry entry = index < log.getFirstLogIndex() ? null : store.getEntry(index);
         if (entry != null && store.readFailure() == null && entry.getId().getTerm() == log.getTerm(index)) {
+            droppedThrough = Math.max(droppedThrough, index);
             LogId stored = entry.getId();
             log.setAppliedId(stored);
             notices.stored(stored);

@@ -53,9 +53,14 @@ final class RetainedLog {
      */
     synchronized void compact(LogManager engineLog, long appliedIndex) {
         if (appliedIndex <= newest) {
-            announce(Long.MAX_VALUE);
-            engineLog.clearBufferedLogs();
+            compactToNewest(engineLog);
         }
+    }
+
+    /** Drops all entries that this member's newest snapshot covers, even if a peer needs them. */
+    synchronized void compactToNewest(LogManager engineLog) {
+        announce(Long.MAX_VALUE);
+        engineLog.clearBufferedLogs();
     }
 
     private void announce(long kept) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.TestCluster.Member;
 import io.raftify.node.ClusterChange;
+import io.raftify.node.DiskFullException;
 import io.raftify.node.RaftNodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -26,6 +28,7 @@ public final class PacedCluster implements AutoCloseable {
     public static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, PacedStateMachine> states = new ConcurrentHashMap<>();
+    private final SplittableRandom noise = new SplittableRandom(1);
     private final TestCluster members;
     private long answered;
 
@@ -58,7 +61,7 @@ public final class PacedCluster implements AutoCloseable {
 
     /** The member does not hand over first. Its command in progress ends at once, because the engine waits for that. */
     public void stop(String name) {
-        state(name).takes(Duration.ZERO);
+        state(name).runsAtFullSpeed();
         members.stop(name);
     }
 
@@ -67,15 +70,43 @@ public final class PacedCluster implements AutoCloseable {
         for (int group = 0; group < groups; group++) {
             List<CompletableFuture<byte[]>> calls = new ArrayList<>();
             for (int i = 0; i < commandsPerGroup; i++) {
-                calls.add(member(name).node.propose(new byte[bytes], timeout));
+                calls.add(member(name).node.propose(command(bytes), timeout));
             }
             calls.forEach(CompletableFuture::join);
             answered += commandsPerGroup;
         }
     }
 
+    /** Calls one command, which has to succeed before the test checks the states. */
+    public CompletableFuture<byte[]> begin(String name, int bytes) {
+        answered++;
+        return member(name).node.propose(command(bytes), DEADLINE.multipliedBy(4));
+    }
+
+    /**
+     * Calls one command after the other, and repeats each call that finds a full disk. That happens while a snapshot is being written, if
+     * the commands arrive fast enough.
+     */
+    public void callDespiteFullDisks(String name, int commands, int bytes) {
+        for (int i = 0; i < commands; i++) {
+            await().atMost(DEADLINE)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(20))
+                    .ignoreExceptionsMatching(failure -> failure.getCause() instanceof DiskFullException)
+                    .untilAsserted(() -> call(name, 1, 1, bytes, DEADLINE));
+        }
+    }
+
     public void call(String name, int groups, int commandsPerGroup) {
         call(name, groups, commandsPerGroup, 1, CALL_TIMEOUT);
+    }
+
+    /** RocksDB would compress zeros. */
+    private byte[] command(int bytes) {
+        byte[] command = new byte[bytes];
+        noise.nextBytes(command);
+        return command;
     }
 
     /** Fails unless a command and a linearizable read on that member succeed within that time each. */
@@ -91,7 +122,7 @@ public final class PacedCluster implements AutoCloseable {
 
     /** Lets all commands run at full speed, and waits until each member has run the answered ones. No further entry arrives. */
     public void assertAllCatchUp() {
-        states.values().forEach(state -> state.takes(Duration.ZERO));
+        states.values().forEach(PacedStateMachine::runsAtFullSpeed);
         for (Member member : members.running()) {
             await().atMost(DEADLINE.multipliedBy(2))
                     .untilAsserted(() -> assertThat(state(member.name).commands())
@@ -102,7 +133,7 @@ public final class PacedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        states.values().forEach(state -> state.takes(Duration.ZERO));
+        states.values().forEach(PacedStateMachine::runsAtFullSpeed);
         members.close();
     }
 }

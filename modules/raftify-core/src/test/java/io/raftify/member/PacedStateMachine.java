@@ -10,6 +10,7 @@ import io.raftify.node.StoredSnapshot;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -18,14 +19,20 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Counts its commands. A test chooses how long each of them takes, and which rows it writes. */
+/** Counts its commands. A test chooses how long each of them takes, which rows it writes, and how large a snapshot is. */
 @NullMarked
 public final class PacedStateMachine implements StateMachine {
 
     private final AtomicLong commands = new AtomicLong();
     private volatile StateTables tables = StateTables.inMemory();
     private volatile Duration work = Duration.ZERO;
+    private volatile long lastCommand = Long.MAX_VALUE;
+    private volatile long heapBytes;
+    private volatile long heapBytesPerCommand;
+    private volatile Referee.Next next = Referee.Next.APPLY;
+    private volatile Referee.@Nullable Member member;
     private volatile int rowsPerCommand;
     private volatile int rowBytes;
     private volatile boolean snapshotsFail;
@@ -35,6 +42,33 @@ public final class PacedStateMachine implements StateMachine {
     public PacedStateMachine takes(Duration perCommand) {
         work = perCommand;
         return this;
+    }
+
+    /** The command after that many does not end, as behind a long query. */
+    public PacedStateMachine stopsAfter(long count) {
+        lastCommand = count;
+        return this;
+    }
+
+    /** Ends the command in progress, and every delay. */
+    public void runsAtFullSpeed() {
+        takes(Duration.ZERO).stopsAfter(Long.MAX_VALUE);
+    }
+
+    /** Snapshots have that size, and grow with each command. The state takes no heap. */
+    public PacedStateMachine holds(long bytes, long bytesPerCommand) {
+        heapBytes = bytes;
+        heapBytesPerCommand = bytesPerCommand;
+        return this;
+    }
+
+    /** What the member does with its entries from now on. With {@code APPLY}, it returns to those that it has passed over. */
+    public void treatsEntries(Referee.Next treatment) {
+        next = treatment;
+        if (treatment == Referee.Next.APPLY) {
+            Referee.Member running = Objects.requireNonNull(member);
+            running.betweenEntries(running::applyPassedEntries);
+        }
     }
 
     /** Each command adds that many rows to a table. */
@@ -78,7 +112,7 @@ public final class PacedStateMachine implements StateMachine {
     @Override
     public byte[] apply(CommittedCommand command) {
         long start = System.nanoTime();
-        while (System.nanoTime() - start < work.toNanos()) {
+        while (System.nanoTime() - start < work.toNanos() || commands.get() >= lastCommand) {
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
         }
         for (int row = 0; row < rowsPerCommand; row++) {
@@ -98,13 +132,21 @@ public final class PacedStateMachine implements StateMachine {
             throw new IllegalStateException("the test lets snapshots fail");
         }
         long fixed = commands.get();
-        return out -> new DataOutputStream(out).writeLong(fixed);
+        long padding = heapBytes + fixed * heapBytesPerCommand;
+        return out -> {
+            new DataOutputStream(out).writeLong(fixed);
+            byte[] block = new byte[64 << 10];
+            for (long left = padding; left > 0; left -= block.length) {
+                out.write(block, 0, (int) Math.min(left, block.length));
+            }
+        };
     }
 
     @Override
     public void restore(StoredSnapshot snapshot) throws IOException {
         try (DataInputStream in = new DataInputStream(snapshot.open())) {
             commands.set(in.readLong());
+            in.transferTo(OutputStream.nullOutputStream());
         }
         tables = Objects.requireNonNull(snapshot.tables());
     }
@@ -112,6 +154,16 @@ public final class PacedStateMachine implements StateMachine {
     @Override
     public Standby standby() {
         return new Referee() {
+            @Override
+            public void start(Referee.Member started) {
+                member = started;
+            }
+
+            @Override
+            public Next next() {
+                return next;
+            }
+
             @Override
             public boolean mayTakeOver() {
                 return mayTakeOver;

@@ -40,9 +40,21 @@ public record ApplyParts(
         return new ApplyParts(directory, applied, parking, room, schedule, applier);
     }
 
-    /** Creates the one part that needs the engine. */
+    /** Like the next method, creates a part that needs the engine. */
     public Snapshots createSnapshots(MemberContext context, Consensus consensus) {
         return new Snapshots(consensus, applier, room, context.disk(), context.clock());
+    }
+
+    public BacklogRoom createBacklogRoom(MemberContext context, Consensus consensus) {
+        return new BacklogRoom(context.self(), this::snapshotSpace, () -> deliveredIndex(consensus.peek()));
+    }
+
+    public UnfitSnapshot createUnfitSnapshot(MemberContext context) {
+        return new UnfitSnapshot(context.self(), this::snapshotSpace, room::refusedSnapshots, schedule);
+    }
+
+    private SnapshotSpace snapshotSpace() {
+        return room.snapshotSpace(schedule.lastSize());
     }
 
     /** The engine's applied index, without the entries that a parked state machine has skipped. May block. */

@@ -77,7 +77,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     private final String self;
     private final DiskReserve diskReserve;
     private volatile @Nullable Tables tables;
-    /** Null if nothing is measured. */
+    /** Null if the member has no disk. */
     private final @Nullable Path directory;
 
     /** Of the directory, found once: that reads the list of all mounts. Used by whoever measures. */
@@ -111,6 +111,8 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** Bytes of commands since the last look. */
     private final AtomicLong taken = new AtomicLong();
 
+    private final AtomicLong refusedSnapshots = new AtomicLong();
+
     private volatile boolean takenByLog;
 
     private volatile boolean exhausted;
@@ -128,7 +130,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             MemberStore store,
             Supplier<List<String>> peersShortOfRoom) {
         this.self = settings.nodeId();
-        this.directory = settings.minFreeSpace() > 0 ? settings.dataDir() : null;
+        this.directory = settings.dataDir();
         this.members = members;
         this.peersShortOfRoom = peersShortOfRoom;
         this.store = store;
@@ -254,16 +256,11 @@ public final class DiskRoom implements SnapshotSchedule.Room {
     /** May block while the disk hangs. */
     private long free() {
         Path measured = directory;
-        if (measured == null) {
+        if (measured == null || reserve == 0) {
             return Long.MAX_VALUE;
         }
         try {
-            FileStore known = disk;
-            if (known == null) {
-                known = Files.getFileStore(measured);
-                disk = known;
-            }
-            long free = Math.min(known.getUsableSpace(), ENDLESS);
+            long free = usableSpace(measured);
             warning = null;
             return free;
         } catch (IOException unknown) {
@@ -272,6 +269,37 @@ public final class DiskRoom implements SnapshotSchedule.Room {
                     + "), so a full disk will stop this member. Check the mount, or set raftify.storage.min-free-space=0 to accept that.";
             return Long.MAX_VALUE; // Writing will show.
         }
+    }
+
+    private long usableSpace(Path measured) throws IOException {
+        FileStore known = disk;
+        if (known == null) {
+            known = Files.getFileStore(measured);
+            disk = known;
+        }
+        return Math.min(known.getUsableSpace(), ENDLESS);
+    }
+
+    /** Measures even without a reserve. May block while the disk hangs. */
+    SnapshotSpace snapshotSpace(long lastSnapshotBytes) {
+        Path measured = directory;
+        if (measured == null) {
+            return SnapshotSpace.UNKNOWN;
+        }
+        Tables attached = tables;
+        long tableFile = attached == null ? 0 : attached.space().fileBytes();
+        try {
+            return new SnapshotSpace(
+                    usableSpace(measured), reserve, lastSnapshotBytes, store.compactableBytes(), tableFile);
+        } catch (IOException unknown) {
+            log.debug("Member {} cannot see how much room its next snapshot has", self, unknown);
+            return SnapshotSpace.UNKNOWN;
+        }
+    }
+
+    /** How often a snapshot, of this member or of its leader, has lacked space since the start. */
+    long refusedSnapshots() {
+        return refusedSnapshots.get();
     }
 
     /** Null unless the latest measurement failed. */
@@ -371,6 +399,9 @@ public final class DiskRoom implements SnapshotSchedule.Room {
             case APPEND -> request.bringsCommands() && now.severe && !takeForEntries(request.bytes(), severe);
             case PRE_VOTE, VOTE, SNAPSHOT_PART -> false;
         };
+        if (refused && request.kind() == PeerMessage.Kind.INSTALL_SNAPSHOT) {
+            refusedSnapshots.incrementAndGet();
+        }
         return refused ? now.reason : null;
     }
 
@@ -401,6 +432,7 @@ public final class DiskRoom implements SnapshotSchedule.Room {
         long free = free();
         long needed = bytes + leastForSnapshots();
         if (free < needed) {
+            refusedSnapshots.incrementAndGet();
             throw new IOException("Installing the snapshot needs " + (mebibytes(needed) + 1)
                     + " MiB of free space, but " + directory + " has only " + mebibytes(free)
                     + " MiB. Free or add space.");
@@ -414,7 +446,10 @@ public final class DiskRoom implements SnapshotSchedule.Room {
 
     /** Asked between the parts of a snapshot. */
     void checkForSnapshot() throws IOException {
-        requireFree(leastForSnapshots());
+        if (free() < leastForSnapshots()) {
+            refusedSnapshots.incrementAndGet();
+            throw tooLittle();
+        }
     }
 
     /** Asked before each transaction of a merge. One that does not add to the rows in the table file reuses its pages. */

@@ -2,6 +2,7 @@ package io.raftify.member.apply;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides when a snapshot is due: when the log since the last one has become as large as that one was (Raft thesis, section
@@ -46,6 +47,7 @@ public final class SnapshotSchedule {
     private final long leastBytes;
     private final long intervalNanos;
     private final Room room;
+    private final AtomicLong stored = new AtomicLong();
     private volatile Position applied = new Position(0, 0);
     private volatile Snapshot last = new Snapshot(applied, 0);
     private volatile long notBefore = System.nanoTime();
@@ -74,7 +76,23 @@ public final class SnapshotSchedule {
     /** A snapshot up to there is on the disk, which ends the pause after a failure. */
     void written(Position upTo, long size) {
         last = new Snapshot(upTo, size);
+        stored.incrementAndGet();
+        endPause();
+    }
+
+    /** The cause of the last failure is gone. */
+    void endPause() {
         notBefore = System.nanoTime();
+    }
+
+    /** How many snapshots were written or restored since the start. */
+    long storedSnapshots() {
+        return stored.get();
+    }
+
+    /** The size of the last one; 0 if there is none. */
+    long lastSize() {
+        return last.size;
     }
 
     /** A snapshot took the place of all that had been applied. */

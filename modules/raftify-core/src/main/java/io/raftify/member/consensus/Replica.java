@@ -114,6 +114,11 @@ public interface Replica {
         return ReplicaTables.NONE;
     }
 
+    /** @since 0.1.0 */
+    default ReplicaBacklog backlog() {
+        return ReplicaBacklog.UNLIMITED;
+    }
+
     /** Whether a query would delay the next command noticeably. May block briefly. */
     default boolean isInLongQuery() {
         return false;

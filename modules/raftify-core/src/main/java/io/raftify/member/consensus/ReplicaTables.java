@@ -25,7 +25,7 @@ public interface ReplicaTables {
         return false;
     }
 
-    /** Whether a follower stores more commands. That does not depend on how many it has yet to apply. */
+    /** Whether the tables let a follower store more commands. {@link ReplicaBacklog} judges how many it has yet to apply. */
     default boolean acceptsCommands() {
         return true;
     }

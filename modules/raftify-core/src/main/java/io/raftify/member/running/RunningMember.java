@@ -2,9 +2,11 @@ package io.raftify.member.running;
 
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.BacklogRoom;
 import io.raftify.member.apply.SnapshotDirectory;
 import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.apply.Snapshots;
+import io.raftify.member.apply.UnfitSnapshot;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
 import io.raftify.member.calls.FormatUpgrade;
@@ -23,6 +25,7 @@ import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.consensus.PeerRules;
 import io.raftify.member.consensus.Replica;
+import io.raftify.member.consensus.ReplicaBacklog;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.dedup.KeyRetentionWatch;
@@ -107,6 +110,8 @@ public final class RunningMember implements Replica, PeerRules {
     private final Applier applier;
     private final Consensus consensus;
     private final Snapshots snapshots;
+    private final BacklogRoom backlogRoom;
+    private final UnfitSnapshot unfitSnapshot;
     private final PeerParts peers;
     private final KeyRetentionWatch keys;
     private final CallParts calls;
@@ -153,6 +158,8 @@ public final class RunningMember implements Replica, PeerRules {
         this.consensus =
                 setup.engines().create(new Consensus.Parts(settings, store, transport, directory.path(), this, this));
         this.snapshots = apply.createSnapshots(context, consensus);
+        this.backlogRoom = apply.createBacklogRoom(context, consensus);
+        this.unfitSnapshot = apply.createUnfitSnapshot(context);
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
@@ -213,6 +220,7 @@ public final class RunningMember implements Replica, PeerRules {
         if (failedMeanwhile != null) {
             throw new NodeStartException(NodeStartException.Reason.ENGINE, failedMeanwhile);
         }
+        backlogRoom.look();
         failStop.begin();
         peerCalls.started();
         clock.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -302,6 +310,8 @@ public final class RunningMember implements Replica, PeerRules {
             if (leader.get() == null && peers.identity().isToLeadFirst()) {
                 consensus.stand();
             }
+            backlogRoom.look();
+            unfitSnapshot.look();
             apply.room().look();
             if (apply.room().isBetterElsewhere()) {
                 changes.transfer().leadNoMore("short of room on its disk");
@@ -385,6 +395,7 @@ public final class RunningMember implements Replica, PeerRules {
         warnings.compute("stalled", (name, none) -> stalledMembers().get(self));
         warnings.compute("peerStalled", (name, none) -> stalledPeers());
         warnings.compute("reserveOpen", (name, none) -> apply.room().reserve().warning());
+        warnings.compute("snapshotDoesNotFit", (name, none) -> unfitSnapshot.warning());
         warnings.compute("certificateNotRenewed", (name, none) -> transport.certificateWarning());
         return warnings;
     }
@@ -608,6 +619,11 @@ public final class RunningMember implements Replica, PeerRules {
     @Override
     public ReplicaTables tables() {
         return applier.checkpoints();
+    }
+
+    @Override
+    public ReplicaBacklog backlog() {
+        return backlogRoom;
     }
 
     @Override
