@@ -63,7 +63,7 @@ class HeldBackFollowerTests {
             assertThat(log.lines())
                     .singleElement()
                     .asString()
-                    .contains("Member n3", "it is behind", "Commands wait if the majority needs this member");
+                    .contains("Member n3", "more than 8 MiB", "Commands wait if the majority needs this member");
 
             cluster.state("n3").stopsAfter(1);
 

@@ -16,7 +16,7 @@ public final class BacklogRoom implements ReplicaBacklog {
     private static final Logger log = LoggerFactory.getLogger(BacklogRoom.class);
 
     /** A member that keeps up stays below this. */
-    static final long LEAST_LIMIT = 8 << 20;
+    private static final long LEAST_LIMIT = 8 << 20;
 
     private static final long LOGGED_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -41,7 +41,16 @@ public final class BacklogRoom implements ReplicaBacklog {
 
     @Override
     public long limit() {
-        return measured.isShort() ? LEAST_LIMIT : NO_LIMIT;
+        SnapshotSpace now = measured;
+        return now.isShort() ? limitIfShort(now) : NO_LIMIT;
+    }
+
+    /**
+     * With a large table file, a disk is often short although either kind of snapshot fits. With the least limit, a brief delay of this member
+     * would then hold up commands. So the backlog may grow until it is as large as the spare space that remains.
+     */
+    private static long limitIfShort(SnapshotSpace space) {
+        return Math.max(LEAST_LIMIT, space.spare());
     }
 
     @Override
@@ -54,12 +63,14 @@ public final class BacklogRoom implements ReplicaBacklog {
         long now = System.nanoTime();
         if (now - loggedAt > LOGGED_EVERY_NANOS) {
             loggedAt = now;
+            SnapshotSpace last = measured;
             log.warn(
-                    "Member {} stores further commands only as fast as it applies them, because it is behind and {}. Commands wait"
+                    "Member {} stores no further commands while it has more than {} MiB of them left to apply, because {}. Commands wait"
                             + " if the majority needs this member. It continues by itself; more disk space avoids the wait"
                             + " (docs/production.md#disk)",
                     self,
-                    measured.shortage());
+                    limitIfShort(last) >> 20,
+                    last.shortage());
         }
     }
 }

@@ -18,7 +18,16 @@ record SnapshotSpace(long free, long reserve, long snapshot, long log, long tabl
      * member needs the received rows and a new table file.
      */
     long needed() {
-        return reserve + snapshot + log + tableFile * 9 / 4;
+        return reserve + snapshot + log + install();
+    }
+
+    /** What is free beyond the larger of the two needs. It is negative if one kind of snapshot may not fit. */
+    long spare() {
+        return free - reserve - snapshot - Math.max(log, install());
+    }
+
+    private long install() {
+        return tableFile * 9 / 4;
     }
 
     boolean isShort() {
@@ -28,7 +37,7 @@ record SnapshotSpace(long free, long reserve, long snapshot, long log, long tabl
     /** Why the disk is short, as a clause. */
     String shortage() {
         return free < 0
-                ? "has no disk whose free space it can measure"
+                ? "it has no disk whose free space it can measure"
                 : "its next snapshot may need " + roundedUp(needed()) + " MiB of free space, of which it has "
                         + (free >> 20) + " MiB";
     }

@@ -35,14 +35,28 @@ class SnapshotSpaceTests {
     void backlogHasALimitOnlyWhileTheDiskIsShort() {
         assertThat(limitWith(NEEDED)).isEqualTo(ReplicaBacklog.NO_LIMIT);
         assertThat(limitWith(NEEDED - 1)).isLessThan(ReplicaBacklog.NO_LIMIT);
-        assertThat(limitWith(0)).isEqualTo(BacklogRoom.LEAST_LIMIT);
+    }
+
+    @Test
+    void limitShrinksWithTheSpaceThatAnInstallLeaves() {
+        assertThat(limitWith(64 + 24 + 450 + 50)).isEqualTo(50 << 20);
+        assertThat(limitWith(64 + 24 + 450)).isEqualTo(8 << 20);
+        assertThat(limitWith(0)).isEqualTo(8 << 20);
+    }
+
+    @Test
+    void shortDiskWithoutTablesHasTheLeastLimit() {
+        space = new SnapshotSpace((64 + 24 + 99) << 20, 64 << 20, 24 << 20, 100 << 20, 0);
+        backlog.look();
+
+        assertThat(backlog.limit()).isEqualTo(8 << 20);
     }
 
     @Test
     void diskThatCannotBeMeasuredIsShort() {
         backlog.look();
 
-        assertThat(backlog.limit()).isEqualTo(BacklogRoom.LEAST_LIMIT);
+        assertThat(backlog.limit()).isEqualTo(8 << 20);
     }
 
     @Test
