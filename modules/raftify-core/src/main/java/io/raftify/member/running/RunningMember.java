@@ -130,7 +130,13 @@ public final class RunningMember implements Replica, PeerRules {
     private boolean ended;
     private volatile boolean caughtUp;
 
-    public RunningMember(MemberSetup setup, MemberStore store, FailStop failStop, int formatLimit, Timing timing) {
+    public RunningMember(
+            MemberSetup setup,
+            MemberStore store,
+            FailStop failStop,
+            int formatLimit,
+            Timing timing,
+            boolean mayTakeTurns) {
         this.settings = setup.settings();
         this.self = settings.nodeId();
         this.store = store;
@@ -162,7 +168,7 @@ public final class RunningMember implements Replica, PeerRules {
         this.unfitSnapshot = apply.createUnfitSnapshot(context);
         this.peers = PeerParts.create(context, consensus, apply, members, announcements, setup.clock());
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
-        this.calls = CallParts.create(context, consensus, apply, peers, formatLimit);
+        this.calls = CallParts.create(context, consensus, apply, peers, formatLimit, mayTakeTurns);
         this.progress = new ProgressWatch(
                 context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
@@ -319,9 +325,8 @@ public final class RunningMember implements Replica, PeerRules {
                 changes.transfer().leadNoMore("unable to write checkpoints");
             }
             Consensus.State state = consensus.state();
-            long delivered = apply.deliveredIndex(state);
-            changes.busyLeader().check(delivered, progress.furthestVoter());
-            peers.backlog().check(state, delivered);
+            changes.busyLeader().check(apply.stateIndex(state), progress.furthestVoter());
+            peers.backlog().check(state, apply.deliveredIndex(state));
             peers.replication().check(state);
             peers.retention().check(consensus.role() == Role.LEADER, state, applier.snapshotIndex());
             recovery.renewal().check(applier.snapshotIndex(), applier.appliedIndex());
