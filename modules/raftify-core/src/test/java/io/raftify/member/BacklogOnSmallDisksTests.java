@@ -184,8 +184,8 @@ class BacklogOnSmallDisksTests {
             await().atMost(DEADLINE)
                     .untilAsserted(() -> assertThat(follower.warnings().get(WARNING))
                             .containsPattern("snapshot of n3 does not fit .* and has (29|30) MiB"));
-            Matcher needs =
-                    Pattern.compile("needs up to (\\d+) MiB").matcher(follower.warnings().get(WARNING));
+            Matcher needs = Pattern.compile("needs up to (\\d+) MiB")
+                    .matcher(follower.warnings().get(WARNING));
             assertThat(needs.find()).isTrue();
             long snapshot = follower.status().snapshotIndex();
 

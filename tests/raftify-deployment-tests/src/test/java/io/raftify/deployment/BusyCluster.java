@@ -184,7 +184,8 @@ final class BusyCluster {
         List<Uptime> backlogs = arrivals.probes.stream()
                 .flatMap(probe -> probe.backlogs().stream())
                 .toList();
-        Availability availability = new Availability(uptimes, backlogs, calls, from, to == null ? System.nanoTime() : to);
+        Availability availability =
+                new Availability(uptimes, backlogs, calls, from, to == null ? System.nanoTime() : to);
         return new Timeline(availability, calls, List.copyOf(cluster.events));
     }
 }

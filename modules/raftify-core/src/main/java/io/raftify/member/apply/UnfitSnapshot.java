@@ -55,7 +55,8 @@ public final class UnfitSnapshot {
     }
 
     private @Nullable String judge(SnapshotSpace now) {
-        // Commands can add more state than they take in the log. The estimate is then too low, which only an attempt shows.
+        // Commands can add more state than they take in the log. The estimate is then too low, which only an attempt
+        // shows.
         needed = Math.max(now.needed(), 2 * provided);
         if (now.free() >= needed) {
             provided = needed;
