@@ -183,7 +183,7 @@ class BacklogOnSmallDisksTests {
             await().atMost(DEADLINE).until(() -> follower.status().snapshotFailures() > 0);
             await().atMost(DEADLINE)
                     .untilAsserted(() -> assertThat(follower.warnings().get(WARNING))
-                            .containsPattern("snapshot of n3 does not fit .* and has (29|30) MiB"));
+                            .containsPattern("snapshot of n3 does not fit .* It has (29|30) MiB"));
             Matcher needs = Pattern.compile("needs up to (\\d+) MiB")
                     .matcher(follower.warnings().get(WARNING));
             assertThat(needs.find()).isTrue();

@@ -60,6 +60,7 @@ class HeldBackFollowerTests {
             CompletableFuture<byte[]> waiting = cluster.begin("n1", COMMAND_BYTES);
 
             await().during(Duration.ofSeconds(2)).until(() -> !waiting.isDone());
+            await().atMost(DEADLINE).until(() -> !log.lines().isEmpty());
             assertThat(log.lines())
                     .singleElement()
                     .asString()

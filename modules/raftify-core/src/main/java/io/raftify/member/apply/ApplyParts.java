@@ -40,7 +40,7 @@ public record ApplyParts(
         return new ApplyParts(directory, applied, parking, room, schedule, applier);
     }
 
-    /** Like the next method, creates a part that needs the engine. */
+    /** This part and the next one need the engine. */
     public Snapshots createSnapshots(MemberContext context, Consensus consensus) {
         return new Snapshots(consensus, applier, room, context.disk(), context.clock());
     }

@@ -2,6 +2,7 @@ package io.raftify.member.apply;
 
 import io.raftify.member.consensus.ReplicaBacklog;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,9 +24,10 @@ public final class BacklogRoom implements ReplicaBacklog {
     private final String self;
     private final Supplier<SnapshotSpace> space;
     private final LongSupplier delivered;
+    private final AtomicBoolean refused = new AtomicBoolean();
     private volatile SnapshotSpace measured = SnapshotSpace.UNKNOWN;
 
-    /** Guarded by this. */
+    /** Used by the thread that looks. */
     private long loggedAt = System.nanoTime() - 2 * LOGGED_EVERY_NANOS;
 
     BacklogRoom(String self, Supplier<SnapshotSpace> space, LongSupplier delivered) {
@@ -34,8 +36,19 @@ public final class BacklogRoom implements ReplicaBacklog {
         this.delivered = delivered;
     }
 
-    /** Measures; to be called several times a second. May block while the disk hangs. */
+    /** Measures; to be called several times a second, by one thread. May block while the disk hangs. */
     public void look() {
+        SnapshotSpace last = measured;
+        if (refused.getAndSet(false) && last.isShort() && System.nanoTime() - loggedAt > LOGGED_EVERY_NANOS) {
+            loggedAt = System.nanoTime();
+            log.warn(
+                    "Member {} stores no further commands while it has more than {} MiB of them left to apply, because {}. Commands"
+                            + " wait if the majority needs this member. It continues by itself; more disk space avoids the wait"
+                            + " (docs/production.md#disk)",
+                    self,
+                    limitIfShort(last) >> 20,
+                    last.shortage());
+        }
         measured = space.get();
     }
 
@@ -58,19 +71,9 @@ public final class BacklogRoom implements ReplicaBacklog {
         return delivered.getAsLong();
     }
 
+    /** Leaves the logging to {@link #look}, because blocked log output must not delay the answers to heartbeats. */
     @Override
-    public synchronized void heldBack() {
-        long now = System.nanoTime();
-        if (now - loggedAt > LOGGED_EVERY_NANOS) {
-            loggedAt = now;
-            SnapshotSpace last = measured;
-            log.warn(
-                    "Member {} stores no further commands while it has more than {} MiB of them left to apply, because {}. Commands wait"
-                            + " if the majority needs this member. It continues by itself; more disk space avoids the wait"
-                            + " (docs/production.md#disk)",
-                    self,
-                    limitIfShort(last) >> 20,
-                    last.shortage());
-        }
+    public void heldBack() {
+        refused.set(true);
     }
 }

@@ -26,7 +26,7 @@ public final class UnfitSnapshot {
     /** The free space that the warning asks for; 0 without a warning. */
     private long needed;
 
-    /** The free space that the last warning has asked for, if that space was there and no snapshot has followed. */
+    /** The free space at the last retry, if no snapshot has followed; otherwise 0. */
     private long provided;
 
     /** @param refusals how often a snapshot has lacked space */
@@ -55,19 +55,21 @@ public final class UnfitSnapshot {
     }
 
     private @Nullable String judge(SnapshotSpace now) {
-        // Commands can add more state than they take in the log. The estimate is then too low, which only an attempt
-        // shows.
+        // The estimate is too low if the state has grown by more than this member's log. Only an attempt shows that.
         needed = Math.max(now.needed(), 2 * provided);
         if (now.free() >= needed) {
-            provided = needed;
+            provided = now.free();
             needed = 0;
             // During the pause after a failure, further entries would take the space again.
             schedule.endPause();
             return null;
         }
-        return "The next snapshot of " + self + " does not fit its disk, so its log cannot get shorter. It needs up to "
-                + SnapshotSpace.roundedUp(needed) + " MiB of free space, and has " + (Math.max(0, now.free()) >> 20)
-                + " MiB. Free or add space (docs/full-disk.md). The member then continues without a restart.";
+        String need = needed > now.needed()
+                ? "more than " + (provided >> 20) + " MiB of free space, so provide " + SnapshotSpace.roundedUp(needed) + " MiB"
+                : "up to " + SnapshotSpace.roundedUp(needed) + " MiB of free space";
+        return "The next snapshot of " + self + " does not fit its disk, so its log cannot get shorter. It needs " + need
+                + ". It has " + (Math.max(0, now.free()) >> 20) + " MiB. Free or add space (docs/full-disk.md)."
+                + " The member then continues without a restart.";
     }
 
     /** Null unless a snapshot has lacked space, and none has been stored since. */

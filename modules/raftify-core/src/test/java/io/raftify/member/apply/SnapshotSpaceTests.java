@@ -88,7 +88,7 @@ class SnapshotSpaceTests {
 
         refuseSnapshot();
 
-        assertThat(warningWith(NEEDED)).contains("needs up to " + 2 * NEEDED + " MiB");
+        assertThat(warningWith(NEEDED)).contains("needs more than " + NEEDED + " MiB", "provide " + 2 * NEEDED + " MiB");
         assertThat(schedule.isDue()).isFalse();
     }
 
