@@ -65,9 +65,11 @@ public final class UnfitSnapshot {
             return null;
         }
         String need = needed > now.needed()
-                ? "more than " + (provided >> 20) + " MiB of free space, so provide " + SnapshotSpace.roundedUp(needed) + " MiB"
+                ? "more than " + (provided >> 20) + " MiB of free space, so provide " + SnapshotSpace.roundedUp(needed)
+                        + " MiB"
                 : "up to " + SnapshotSpace.roundedUp(needed) + " MiB of free space";
-        return "The next snapshot of " + self + " does not fit its disk, so its log cannot get shorter. It needs " + need
+        return "The next snapshot of " + self + " does not fit its disk, so its log cannot get shorter. It needs "
+                + need
                 + ". It has " + (Math.max(0, now.free()) >> 20) + " MiB. Free or add space (docs/full-disk.md)."
                 + " The member then continues without a restart.";
     }

@@ -88,7 +88,8 @@ class SnapshotSpaceTests {
 
         refuseSnapshot();
 
-        assertThat(warningWith(NEEDED)).contains("needs more than " + NEEDED + " MiB", "provide " + 2 * NEEDED + " MiB");
+        assertThat(warningWith(NEEDED))
+                .contains("needs more than " + NEEDED + " MiB", "provide " + 2 * NEEDED + " MiB");
         assertThat(schedule.isDue()).isFalse();
     }
 
