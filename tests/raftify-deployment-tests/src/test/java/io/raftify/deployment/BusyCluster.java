@@ -23,12 +23,11 @@ final class BusyCluster {
      * What the members have before the load begins.
      *
      * @param history the number of commands that the log holds
-     * @param heapBlocks the size of the heap state, in blocks of {@link LargeCommands#BYTES}
      * @param volumeMegabytes the size of each volume, or 0 for ordinary directories
      */
-    record Setup(int history, int heapBlocks, int volumeMegabytes) {
+    record Setup(int history, int volumeMegabytes) {
 
-        static final Setup EMPTY = new Setup(0, 0, 0);
+        static final Setup EMPTY = new Setup(0, 0);
     }
 
     /** Some command must succeed within this time. */
@@ -77,9 +76,6 @@ final class BusyCluster {
 
     private static void prepare(LedgerCluster cluster, Setup setup) {
         Instance leader = cluster.leader();
-        for (int block = 0; block < setup.heapBlocks(); block++) {
-            leader.require("keep " + LargeCommands.BYTES);
-        }
         for (int left = setup.history(); left > 0; left -= HISTORY_PER_REQUEST) {
             leader.require("history " + Math.min(left, HISTORY_PER_REQUEST));
         }
@@ -153,7 +149,7 @@ final class BusyCluster {
                     .as("the commands and rows of the history on %s", member)
                     .isEqualTo(setup.history() + " " + setup.history());
         }
-        large.verify(setup.heapBlocks());
+        large.verify();
         return traffic.finishAndVerify();
     }
 
