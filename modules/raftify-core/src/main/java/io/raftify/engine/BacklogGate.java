@@ -60,7 +60,11 @@ final class BacklogGate {
      * again. Any other probe needs its answer, because a leader that does not know where the logs match gets no heartbeat through.
      */
     private synchronized boolean admitProbe(AppendEntriesRequest probe) {
-        return probe.getTerm() != refusedTerm || probe.getPrevLogIndex() != refusedAfter || !isAboveLimit(probe);
+        if (probe.getTerm() != refusedTerm || probe.getPrevLogIndex() != refusedAfter || !isAboveLimit(probe)) {
+            return true;
+        }
+        replica.backlog().heldBack();
+        return false;
     }
 
     private boolean isAboveLimit(AppendEntriesRequest request) {

@@ -12,6 +12,7 @@ import io.raftify.node.Role;
 import io.raftify.node.StorageType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,30 @@ class HeldBackFollowerTests {
             // Each follower gets a heartbeat and a probe. The entries would take 21 appends more.
             long heartbeats = Duration.ofNanos(System.nanoTime() - start).dividedBy(Duration.ofMillis(100));
             assertThat(cluster.member("n1").transport().calls(APPEND) - appends).isLessThan(8 * heartbeats);
+            cluster.assertAllCatchUp();
+        }
+    }
+
+    @Test
+    void leaderOfFiveKeepsAnsweringQueriesWhileItsMajorityIsHeldBack() {
+        try (PacedCluster cluster = new PacedCluster(5, directory, settings -> {
+            settings.snapshotBytes(1L << 30);
+            if (List.of("n3", "n4").contains(settings.build().nodeId())) {
+                settings.storageType(StorageType.MEMORY);
+            }
+        })) {
+            cluster.stop("n5");
+            cluster.state("n3").stopsAfter(0);
+            cluster.state("n4").stopsAfter(0);
+            cluster.call("n1", BACKLOG, 1, COMMAND_BYTES, DEADLINE);
+            long term = cluster.member("n1").status().term();
+
+            CompletableFuture<byte[]> waiting = cluster.begin("n1", COMMAND_BYTES);
+
+            // Longer than a stalled leader waits before it steps aside.
+            await().during(Duration.ofSeconds(8)).atMost(DEADLINE).until(() -> !waiting.isDone());
+            assertThat(cluster.member("n2").status().term()).isEqualTo(term);
+            assertThat(cluster.member("n2").node.readIndex(CALL_TIMEOUT)).succeedsWithin(DEADLINE);
             cluster.assertAllCatchUp();
         }
     }

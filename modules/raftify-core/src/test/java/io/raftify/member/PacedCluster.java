@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Three members that run a {@link PacedStateMachine} each. At first, n1 leads. */
+/** Members, three by default, that run a {@link PacedStateMachine} each. At first, n1 leads. */
 @NullMarked
 public final class PacedCluster implements AutoCloseable {
 
@@ -33,7 +33,11 @@ public final class PacedCluster implements AutoCloseable {
     private long answered;
 
     public PacedCluster(Path directory, Consumer<RaftNodeSettings.Builder> settings) {
-        members = TestCluster.of(3, directory, settings)
+        this(3, directory, settings);
+    }
+
+    public PacedCluster(int size, Path directory, Consumer<RaftNodeSettings.Builder> settings) {
+        members = TestCluster.of(size, directory, settings)
                 .withStateMachines(member -> states.computeIfAbsent(member.name, name -> new PacedStateMachine()))
                 .startAll();
         await().atMost(DEADLINE)

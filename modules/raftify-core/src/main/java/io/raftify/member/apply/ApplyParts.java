@@ -46,7 +46,11 @@ public record ApplyParts(
     }
 
     public BacklogRoom createBacklogRoom(MemberContext context, Consensus consensus) {
-        return new BacklogRoom(context.self(), this::snapshotSpace, () -> deliveredIndex(consensus.peek()));
+        return new BacklogRoom(
+                context.self(),
+                this::snapshotSpace,
+                () -> deliveredIndex(consensus.peek()),
+                context.settings().electionTimeout());
     }
 
     public UnfitSnapshot createUnfitSnapshot(MemberContext context) {

@@ -1,6 +1,7 @@
 package io.raftify.member.apply;
 
 import io.raftify.member.consensus.ReplicaBacklog;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -24,13 +25,17 @@ public final class BacklogRoom implements ReplicaBacklog {
     private final String self;
     private final Supplier<SnapshotSpace> space;
     private final LongSupplier delivered;
+    private final long recentNanos;
     private final AtomicBoolean refused = new AtomicBoolean();
+    private volatile long heldBackUntil = System.nanoTime();
     private volatile SnapshotSpace measured = SnapshotSpace.UNKNOWN;
 
     /** Used by the thread that looks. */
     private long loggedAt = System.nanoTime() - 2 * LOGGED_EVERY_NANOS;
 
-    BacklogRoom(String self, Supplier<SnapshotSpace> space, LongSupplier delivered) {
+    /** @param electionTimeout a leader repeats a refused request at least twice within this time */
+    BacklogRoom(String self, Supplier<SnapshotSpace> space, LongSupplier delivered, Duration electionTimeout) {
+        this.recentNanos = electionTimeout.toNanos();
         this.self = self;
         this.space = space;
         this.delivered = delivered;
@@ -75,5 +80,11 @@ public final class BacklogRoom implements ReplicaBacklog {
     @Override
     public void heldBack() {
         refused.set(true);
+        heldBackUntil = System.nanoTime() + recentNanos;
+    }
+
+    /** Whether the member has just refused commands, and so would not store the entries of another leader either. Does not block. */
+    public boolean isHeldBack() {
+        return System.nanoTime() - heldBackUntil < 0;
     }
 }

@@ -121,10 +121,11 @@ public final class Snapshots {
         try {
             room.checkForSnapshot();
         } catch (IOException full) {
-            // Otherwise the apply thread would wait for this checkpoint. The schedule is not told, because it would
-            // then
-            // suspend snapshots although the space may return at once.
-            applier.checkpoints().snapshotFailed(String.valueOf(full.getMessage()));
+            // Otherwise the apply thread would wait for this checkpoint. Only a due one is tried again, which clears
+            // the failure. The schedule is not told, because it would suspend snapshots for a minute.
+            if (applier.checkpoints().isCheckpointDue()) {
+                applier.checkpoints().snapshotFailed(String.valueOf(full.getMessage()));
+            }
             throw full;
         }
     }

@@ -88,13 +88,14 @@ public final class ApplyBacklog {
                 && peer.getAppliedIndex() >= peer.getCommitIndex()
                 && !peer.getReentering()
                 && PeerProbe.impediment(peer) == null
-                && couldVoteFor(peer, own);
+                && couldVoteFor(peer, new LogPosition(termAt.applyAsLong(own.lastIndex()), own.lastIndex()));
     }
 
     /** A former leader can have a longer log that ends in an earlier term, and such a log does not get this member's vote. */
-    private boolean couldVoteFor(MemberReport peer, Consensus.State own) {
-        LogPosition ownEnd = new LogPosition(termAt.applyAsLong(own.lastIndex()), own.lastIndex());
-        return PeerReports.position(peer).compareTo(ownEnd) >= 0;
+    static boolean couldVoteFor(MemberReport peer, LogPosition ownEnd) {
+        // An empty log reports no last term, and its position then overstates the term.
+        boolean mayBeShorter = peer.getLastTerm() == 0 && peer.getLastIndex() < ownEnd.index();
+        return !mayBeShorter && PeerReports.position(peer).compareTo(ownEnd) >= 0;
     }
 
     public boolean isBehind() {

@@ -72,6 +72,14 @@ record Observation(
      * @param delivered the last entry that its apply thread has applied or passed over
      * @param applied the last entry in its state
      * @param installing whether it downloads or loads a snapshot
+     * @param heldBack whether it refuses further commands, to keep its disk space for a snapshot
      */
-    record Indexes(long last, long stored, long committed, long delivered, long applied, boolean installing) {}
+    record Indexes(
+            long last,
+            long stored,
+            long committed,
+            long delivered,
+            long applied,
+            boolean installing,
+            boolean heldBack) {}
 }

@@ -2,6 +2,7 @@ package io.raftify.member.progress;
 
 import com.google.protobuf.ByteString;
 import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.BacklogRoom;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 record Observer(
         Consensus consensus,
         ApplyParts apply,
+        BacklogRoom backlog,
         PeerParts peers,
         CallParts calls,
         BooleanSupplier capturesBackup,
@@ -73,7 +75,8 @@ record Observer(
                 consensus.latestCommitIndex(),
                 delivered,
                 applied,
-                consensus.isInstalling());
+                consensus.isInstalling(),
+                backlog.isHeldBack());
     }
 
     private Fitness fitness() {

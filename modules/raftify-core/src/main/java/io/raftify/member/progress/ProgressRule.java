@@ -211,7 +211,7 @@ final class ProgressRule {
                 .setLeads(leads)
                 .setStoredIndex(log.stored())
                 .setAppliedIndex(log.applied())
-                .setSlowToStore(storing.isHeldUp())
+                .setSlowToStore(storing.isHeldUp() || log.heldBack())
                 .setSlowToApply(log.delivered() < committedBefore)
                 .setVotes(own.fitness() != Fitness.NONE && obstacle != Obstacle.DISK && obstacle != Obstacle.CALLERS)
                 .setMayLead(wouldLead && verdict != Verdict.DIFFERENT)

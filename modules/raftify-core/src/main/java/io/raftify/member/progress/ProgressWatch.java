@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.ApplyParts;
+import io.raftify.member.apply.BacklogRoom;
 import io.raftify.member.apply.Snapshots;
 import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberCall;
@@ -91,6 +92,7 @@ public final class ProgressWatch implements AutoCloseable {
             Consensus consensus,
             ApplyParts apply,
             Snapshots snapshots,
+            BacklogRoom backlog,
             PeerParts peers,
             CallParts calls,
             BooleanSupplier caughtUp,
@@ -103,7 +105,8 @@ public final class ProgressWatch implements AutoCloseable {
         this.peers = peers;
         this.calls = calls;
         this.referee = applier.referee();
-        this.observer = new Observer(consensus, apply, peers, calls, snapshots::isCapturingForBackup, caughtUp);
+        this.observer =
+                new Observer(consensus, apply, backlog, peers, calls, snapshots::isCapturingForBackup, caughtUp);
         this.news = new LeaderNews(context.leader(), leaderChanged);
         this.holds = new QueryHolds(timing, this::advise);
         this.rule = new ProgressRule(

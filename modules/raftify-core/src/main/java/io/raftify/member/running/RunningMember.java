@@ -170,7 +170,16 @@ public final class RunningMember implements Replica, PeerRules {
         this.keys = new KeyRetentionWatch(self, applier.state()::keys, peers.time()::millis);
         this.calls = CallParts.create(context, consensus, apply, peers, formatLimit, mayTakeTurns);
         this.progress = new ProgressWatch(
-                context, timing, consensus, apply, snapshots, peers, calls, () -> caughtUp, listeners::leaderChanged);
+                context,
+                timing,
+                consensus,
+                apply,
+                snapshots,
+                backlogRoom,
+                peers,
+                calls,
+                () -> caughtUp,
+                listeners::leaderChanged);
         this.keyCleanup = new KeyCleanup(apply.room(), keys, calls.commands());
         BusyLeader.Queries queries = new BusyLeader.Queries(applier::isInLongQuery, referee::runsQueryBeforeToken);
         this.changes = ChangeParts.create(context, consensus, peers, calls, referee, queries, progress::isStalled);

@@ -28,7 +28,7 @@ class SnapshotSpaceTests {
             return false;
         }
     });
-    private final BacklogRoom backlog = new BacklogRoom("n1", () -> space, () -> 0);
+    private final BacklogRoom backlog = new BacklogRoom("n1", () -> space, () -> 0, Duration.ofSeconds(1));
     private final UnfitSnapshot unfit = new UnfitSnapshot("n1", () -> space, () -> refusals, schedule);
 
     @Test

@@ -365,7 +365,7 @@ final class ModelCluster {
                 member.followedTerm,
                 voters,
                 member.mayLead ? Fitness.LEADS : Fitness.VOTES,
-                new Indexes(member.last, member.stored, member.committed, member.applied, member.applied, false),
+                new Indexes(member.last, member.stored, member.committed, member.applied, member.applied, false, false),
                 new Demand.Count(served, leads && (refused || !inFlight.isEmpty())),
                 new Demand.Count(0, false),
                 leads ? answers() : ByteString.EMPTY,
