@@ -107,7 +107,7 @@ public final class TaskHandlers {
         });
     }
 
-    /** @param owner the bean that errors name */
+    /** Adds an effect of raftify itself. Errors name the owner. */
     public void addOwn(CheckedBean owner, OwnEffect own) {
         Method run = ClassUtils.getMethod(OwnEffect.class, "run", String.class);
         checkName(owner, run, own.task());
