@@ -81,6 +81,7 @@ class WrappedFailuresTests {
 
         private Customer() {}
 
+        @SuppressWarnings("DoNotCallSuggester") // Spring calls it, and the test is about its failure.
         public static Customer valueOf(String name) {
             throw new ReadUnavailableException("There is no leader to look up " + name + ".");
         }

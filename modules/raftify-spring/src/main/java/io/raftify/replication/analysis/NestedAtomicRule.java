@@ -36,13 +36,11 @@ final class NestedAtomicRule {
         }
     }
 
-    private final Reach reach;
     private final Findings findings;
     private final MultiValueMap<Node, Command> atomicByBody = new LinkedMultiValueMap<>();
     private final CommandPaths paths;
 
     private NestedAtomicRule(Reach reach, List<Command> commands, Findings findings) {
-        this.reach = reach;
         this.findings = findings;
         for (Command command : commands) {
             if (command.atomicity() == Atomicity.DECLARED) {
