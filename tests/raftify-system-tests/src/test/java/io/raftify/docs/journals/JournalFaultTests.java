@@ -242,7 +242,7 @@ class JournalFaultTests {
         try (var files = Files.walk(directory.resolve("cluster-n1/tables"))) {
             bytes = files.mapToLong(file -> file.toFile().length()).sum();
         }
-        long bytesOfEntry = bytes / (commands * entriesOfCommand);
+        long bytesOfEntry = bytes / ((long) commands * entriesOfCommand);
         System.out.println("An entry takes " + bytesOfEntry + " bytes of the table file.");
         assertThat(Tables.PAGE).content().contains("about 80 bytes");
         assertThat(bytesOfEntry).isBetween(65L, 95L);
