@@ -244,8 +244,8 @@ class JournalFaultTests {
         }
         long bytesOfEntry = bytes / ((long) commands * entriesOfCommand);
         System.out.println("An entry takes " + bytesOfEntry + " bytes of the table file.");
-        assertThat(Tables.PAGE).content().contains("about 80 bytes");
-        assertThat(bytesOfEntry).isBetween(65L, 95L);
+        assertThat(Tables.PAGE).content().contains("about 90 bytes");
+        assertThat(bytesOfEntry).isBetween(75L, 105L);
     }
 
     /** Returns the leader once a batch has reached the step. */
