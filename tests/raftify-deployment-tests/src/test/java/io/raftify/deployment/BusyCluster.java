@@ -23,11 +23,12 @@ final class BusyCluster {
      * What the members have before the load begins.
      *
      * @param history the number of commands that the log holds
+     * @param heapBlocks the size of the heap state, in blocks of {@link LargeCommands#BYTES}
      * @param volumeMegabytes the size of each volume, or 0 for ordinary directories
      */
-    record Setup(int history, int volumeMegabytes) {
+    record Setup(int history, int heapBlocks, int volumeMegabytes) {
 
-        static final Setup EMPTY = new Setup(0, 0);
+        static final Setup EMPTY = new Setup(0, 0, 0);
     }
 
     /** Some command must succeed within this time. */
@@ -76,6 +77,9 @@ final class BusyCluster {
 
     private static void prepare(LedgerCluster cluster, Setup setup) {
         Instance leader = cluster.leader();
+        for (int block = 0; block < setup.heapBlocks(); block++) {
+            leader.require("keep " + LargeCommands.BYTES);
+        }
         for (int left = setup.history(); left > 0; left -= HISTORY_PER_REQUEST) {
             leader.require("history " + Math.min(left, HISTORY_PER_REQUEST));
         }
@@ -149,7 +153,7 @@ final class BusyCluster {
                     .as("the commands and rows of the history on %s", member)
                     .isEqualTo(setup.history() + " " + setup.history());
         }
-        large.verify();
+        large.verify(setup.heapBlocks());
         return traffic.finishAndVerify();
     }
 

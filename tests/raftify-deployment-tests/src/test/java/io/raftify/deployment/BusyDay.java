@@ -18,9 +18,6 @@ record BusyDay(BusyCluster busy) {
     /** An outage that the last fault has caused must have the time to show. */
     private static final int LAST_REST_MILLIS = 6_000;
 
-    /** A heap state of 24 MB. */
-    private static final int HEAP_BLOCKS = 48;
-
     /** These take 250 MB, which no volume has beside the reserve and a snapshot. */
     private static final int LARGE_COMMANDS = 500;
 
@@ -45,7 +42,6 @@ record BusyDay(BusyCluster busy) {
         busy.verifyNoOutage();
         busy.catchUp();
         new Rollout(busy.cluster, busy.traffic).deploy(next, busy.cluster.members, (step, moment, replaced) -> {});
-        busy.large.keep(busy.cluster.leader(), HEAP_BLOCKS);
         injectAll(faults.subList(plan.rolloutAfter(), faults.size()));
     }
 

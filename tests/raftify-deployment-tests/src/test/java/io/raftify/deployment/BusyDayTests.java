@@ -26,14 +26,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>A stalled leader can stay for up to 80 s. The day has no backup and no slow disk, and only followers run long queries.
  *   <li>A leader can be unverified after a crash during a deployment, or after a result has varied. The rollout meets no fault, and all
  *       commands are deterministic.
- *   <li>A switch to a build that changes results pauses commands for one copy and one snapshot. The state is small until the rollout has
- *       ended, so those must fit into the limit.
+ *   <li>A switch to a build that changes results pauses commands for one copy and one snapshot. Those must fit into the limit.
  *   <li>A member that replays does not install the leader's snapshot before its batch ends. Only a member that was held back needs one.
  * </ul>
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
 class BusyDayTests {
+
+    /** A heap state of 24 MB. */
+    private static final int HEAP_BLOCKS = 48;
 
     /** "Disk" in docs/production.md asks for 200 MB, the reserve of 64 MB, and 3.25 times a table file of up to 8 MB. */
     private static final int VOLUME_MEGABYTES = 290;
@@ -48,7 +50,7 @@ class BusyDayTests {
     void everyAnswerStaysTrueAndAMajorityWithTheCurrentStateServes(long seed) throws IOException, InterruptedException {
         DayPlan plan = DayPlan.of(seed);
         System.out.println("seed " + seed + ": " + plan);
-        BusyCluster.run("busy-" + seed, new Setup(plan.history(), VOLUME_MEGABYTES), List.of(), busy -> {
+        BusyCluster.run("busy-" + seed, new Setup(plan.history(), HEAP_BLOCKS, VOLUME_MEGABYTES), List.of(), busy -> {
             new BusyDay(busy).run(plan, busy.compile(plan.edit()));
             Audit audit = busy.finishAndVerify();
 

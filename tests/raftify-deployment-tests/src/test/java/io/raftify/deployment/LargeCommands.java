@@ -8,10 +8,10 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 
-/** Calls commands of half a megabyte, and knows which of them a member still has to run. */
+/** Calls commands that fill the log and add no state. Knows which of them a member still has to run. */
 final class LargeCommands {
 
-    private static final int BYTES = 500_000;
+    static final int BYTES = 500_000;
 
     /** A member with a short disk stores about 8 MB of commands that it has not run. Other commands take a part of that. */
     private static final int BACKLOG_BYTES = 7_000_000;
@@ -26,22 +26,11 @@ final class LargeCommands {
     /** The indexes of the commands that have returned. */
     private final NavigableSet<Long> answered = new ConcurrentSkipListSet<>();
 
-    private int heapBlocks;
-
     LargeCommands(LedgerCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Adds that many blocks to the heap state. */
-    void keep(Instance member, int blocks) {
-        for (int i = 0; i < blocks; i++) {
-            member.require("keep " + BYTES);
-            heapBlocks++;
-        }
-        cluster.log("the heap state has " + heapBlocks * BYTES / 1_000_000 + " MB");
-    }
-
-    /** Calls one command after the other that adds no state, until that many have returned, the time is over, or they keep failing. */
+    /** Calls one command after the other, until that many have returned, the time is over, or they keep failing. */
     void call(Instance member, int commands, Duration limit) {
         long start = System.nanoTime();
         long lastReturn = start;
@@ -74,7 +63,7 @@ final class LargeCommands {
     }
 
     /** Checks that all members have the same heap state, and have run at least the commands that returned. */
-    void verify() {
+    void verify(int heapBlocks) {
         List<String> sizes = cluster.members.stream()
                 .map(member -> member.require("bulk-sizes"))
                 .toList();
