@@ -38,6 +38,8 @@ members:
   # So does one in the environment or a system property, but not one in the application's own application.properties.
   # The -X options in members.javaOptions do not count.
   deriveRevision: false
+  # Set raftify.timers.paused, as a restore needs. A change restarts the members one at a time, and is no other build.
+  pauseTimers: false
   # A larger heap for the state, and a short DNS cache to find replaced pods.
   javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
   # Set no CPU limit: a throttled member misses heartbeats.

@@ -46,6 +46,7 @@ class WallsTests {
                     .and(resideOutsideOfPackage("io.raftify.replication.remote"))
                     .and(not(name("io.raftify.replication.support.Compatibility")))
                     .and(not(name("io.raftify.replication.support.RestoreRehearsal")))
+                    .and(not(name("io.raftify.replication.support.TimerPause")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 

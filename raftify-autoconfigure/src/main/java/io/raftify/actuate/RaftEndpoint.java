@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ public final class RaftEndpoint {
     private final ApplicationEventPublisher events;
     private final OperatorCheck operators;
     private final Supplier<List<String>> retained;
+    private final BackupTrigger backups;
 
     /** @param commandName the name of a command that the log holds */
     public RaftEndpoint(
@@ -86,6 +88,24 @@ public final class RaftEndpoint {
             ApplicationEventPublisher events,
             OperatorCheck operators,
             Supplier<List<String>> retained) {
+        this(node, commands, commandName, events, operators, retained, BackupTrigger.NONE::backUpNow);
+    }
+
+    /**
+     * Creates an endpoint that also performs {@link Action#BACKUP}.
+     *
+     * @param backups takes the number of a request and a timeout. Its result is the name of the backup
+     * @since 0.1.0
+     */
+    public RaftEndpoint(
+            RaftNode node,
+            Supplier<List<CommandDescriptor>> commands,
+            Function<CommittedCommand, String> commandName,
+            ApplicationEventPublisher events,
+            OperatorCheck operators,
+            Supplier<List<String>> retained,
+            BiFunction<Long, Duration, CompletableFuture<String>> backups) {
+        this.backups = backups::apply;
         this.retained = retained;
         this.operators = operators;
         this.node = node;
@@ -177,7 +197,13 @@ public final class RaftEndpoint {
          *
          * @since 0.1.0
          */
-        ENABLE
+        ENABLE,
+        /**
+         * Has the leader write a scheduled backup now. The response has its {@code name}.
+         *
+         * @since 0.1.0
+         */
+        BACKUP
     }
 
     /** The status, with {@code "changed": false}. */
@@ -214,10 +240,10 @@ public final class RaftEndpoint {
      * @param nodeId the member that is meant
      * @param address of the member to be added, as host:port
      * @param learner whether the member to be added is not to vote
-     * @param timeoutMillis how long to wait for a change, repair, trust, upgrade or compaction; 20 seconds at most, and by default
+     * @param timeoutMillis how long to wait for a change, repair, trust, upgrade, compaction or backup; 20 seconds at most, and by default
      * @param commands the names, separated by commas, for which the reserve is opened
      * @param duration how long the reserve stays open, such as {@code 30m}; one hour by default
-     * @param index continues the compaction whose response 503 had this {@code index}
+     * @param index continues the compaction or the backup whose response 503 had this {@code index}
      * @return status 200; 409 if it was refused, 503 if not all of it is done yet, both with the reason
      */
     @WriteOperation
@@ -236,6 +262,7 @@ public final class RaftEndpoint {
             return new WebEndpointResponse<>(Map.of("detail", rejection), 403);
         }
         CompactRequest compaction = new CompactRequest(node, index, retained);
+        BackupRequest backup = new BackupRequest(backups, index);
         CompletableFuture<?> done;
         try {
             done = begin(
@@ -245,7 +272,8 @@ public final class RaftEndpoint {
                     Boolean.TRUE.equals(learner),
                     timeout(timeoutMillis),
                     () -> ReserveRequest.parse(commands, duration, this.commands.get()),
-                    compaction);
+                    compaction,
+                    backup);
         } catch (InvalidEndpointRequestException malformed) {
             if (action != Action.RESERVE) {
                 throw malformed;
@@ -271,8 +299,9 @@ public final class RaftEndpoint {
             boolean open = why instanceof OutcomeUnknownException;
             String reason = why == null ? "unknown" : String.valueOf(why.getMessage());
             details.put("failure", reason);
-            response = new WebEndpointResponse<>(
-                    open ? compaction.unfinished(reason) : Map.of("detail", reason), open ? 503 : 409);
+            Map<String, Object> unfinished =
+                    action == Action.BACKUP ? backup.unfinished(reason) : compaction.unfinished(reason);
+            response = new WebEndpointResponse<>(open ? unfinished : Map.of("detail", reason), open ? 503 : 409);
         }
         String principal = caller.getPrincipal() == null
                 ? "anonymous"
@@ -282,8 +311,8 @@ public final class RaftEndpoint {
     }
 
     private Object body(@Nullable Object result, Action action, @Nullable String nodeId) {
-        if (result instanceof CompactionReport report) {
-            return report;
+        if (result instanceof CompactionReport || result instanceof BackupRequest.Written) {
+            return result;
         }
         return Boolean.FALSE.equals(result) ? new Unchanged(raft(), false, whyUnchanged(action, nodeId)) : raft();
     }
@@ -321,7 +350,8 @@ public final class RaftEndpoint {
             boolean learner,
             Duration timeout,
             Supplier<ReserveRequest> reserve,
-            CompactRequest compaction) {
+            CompactRequest compaction,
+            BackupRequest backup) {
         Function<ClusterChange, CompletableFuture<Boolean>> change = wanted -> node.changeIfNeeded(wanted, timeout);
         try {
             return switch (action) {
@@ -346,6 +376,7 @@ public final class RaftEndpoint {
                 case ENABLE -> CompletableFuture.completedFuture(node.enableCommands());
                 case UPGRADE -> node.upgradeFormat(timeout);
                 case COMPACT -> compaction.begin(nodeId, timeout);
+                case BACKUP -> backup.begin(nodeId, timeout);
             };
         } catch (IllegalArgumentException | InvalidSettingException malformed) {
             throw invalid(String.valueOf(malformed.getMessage()));

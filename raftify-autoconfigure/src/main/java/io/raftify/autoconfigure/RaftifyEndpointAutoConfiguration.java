@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.actuate.BackupTrigger;
 import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftBackupEndpoint;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
@@ -45,7 +46,10 @@ public final class RaftifyEndpointAutoConfiguration {
                 OperatorCheck.of(context),
                 () -> context.getBeanProvider(PendingTimers.class).stream()
                         .flatMap(RaftifyEndpointAutoConfiguration::retainedArguments)
-                        .toList());
+                        .toList(),
+                (request, timeout) -> context.getBeanProvider(BackupTrigger.class)
+                        .getIfAvailable(() -> BackupTrigger.NONE)
+                        .backUpNow(request, timeout));
     }
 
     private static Stream<String> retainedArguments(PendingTimers timers) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,9 +93,19 @@ final class BackupJob {
 
     /** Returns false if a change of leader has interrupted the run. The next leader removes its upload, and writes the backup. */
     boolean run(String clusterId) throws IOException {
+        return run(clusterId, false, name -> {});
+    }
+
+    /**
+     * Like {@link #run(String)}.
+     *
+     * @param requested whether the leader writes a backup even if none is due
+     * @param verified receives the name of the new backup, before any other is deleted
+     */
+    boolean run(String clusterId, boolean requested, Consumer<String> verified) throws IOException {
         NodeStatus before = node.status();
         try {
-            backUpIfDue(clusterId);
+            backUpIfDue(clusterId, requested, verified);
             return true;
         } catch (IOException | RuntimeException failed) {
             if (!leaderChangedSince(before)) {
@@ -115,21 +126,23 @@ final class BackupJob {
         return now.term() != before.term() || now.leading() != before.leading();
     }
 
-    private void backUpIfDue(String clusterId) throws IOException {
+    private void backUpIfDue(String clusterId, boolean requested, Consumer<String> verified) throws IOException {
         ClusterBackups backups = new ClusterBackups(store, node.status().clusterName(), clusterId);
         List<StoredBackup> listed = refresh(backups);
         Optional<StoredBackup> first =
                 listed.stream().filter(StoredBackup::verified).findFirst();
         lineage.run(clusterId, origins.originOf(clusterId), first.isPresent());
         beyondLog = first.map(backup -> checkAgainstLog(backup, clusterId)).orElse(null);
-        if (isDue() && stillLeads(clusterId)) {
+        if ((requested || isDue()) && stillLeads(clusterId)) {
             try {
                 // First, since leftovers may be what fills the store.
                 backups.removeLeftovers(listed);
             } catch (IOException failed) {
                 log.debug("Leftovers are not removed; this is retried and reported after the backup", failed);
             }
-            unpruned = write(backups, listed, clusterId);
+            String name = write(backups, listed, clusterId);
+            unpruned = name;
+            verified.accept(name);
             listed = refresh(backups);
         }
         String written = unpruned;

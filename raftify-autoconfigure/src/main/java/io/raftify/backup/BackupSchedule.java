@@ -1,11 +1,16 @@
 package io.raftify.backup;
 
+import io.raftify.backup.BackupRequests.Answer;
 import io.raftify.internal.DaemonThreads;
+import io.raftify.node.OutcomeUnknownException;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link BackupJob} on its own thread, retries failures with backoff, and reports them. */
+/** Runs a {@link BackupJob} on its own thread when it is due or requested, retries failures with backoff, and reports them. */
 final class BackupSchedule implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
 
     private static final long TICK_MILLIS = 250;
+    private static final long ANSWER_POLL_MILLIS = 50;
     private static final Duration REFRESH = Duration.ofMinutes(1);
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
@@ -27,6 +33,7 @@ final class BackupSchedule implements AutoCloseable {
 
     private final RaftNode node;
     private final BackupJob job;
+    private final BackupRequests requests;
     private final String location;
     private final Duration interval;
     private final Thread thread =
@@ -42,6 +49,7 @@ final class BackupSchedule implements AutoCloseable {
     BackupSchedule(RaftNode node, BackupJob job, String location, Duration interval) {
         this.node = node;
         this.job = job;
+        this.requests = new BackupRequests(node);
         this.location = location;
         this.interval = interval;
     }
@@ -58,13 +66,36 @@ final class BackupSchedule implements AutoCloseable {
         return warning;
     }
 
+    /** See {@link io.raftify.actuate.BackupTrigger#backUpNow}. */
+    CompletableFuture<String> backUpNow(long request, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            do {
+                Answer answer = requests.ask(request);
+                if (answer != null) {
+                    return answer.written()
+                            ? CompletableFuture.completedFuture(answer.text())
+                            : CompletableFuture.failedFuture(new ProposalRejectedException(answer.text()));
+                }
+            } while (System.nanoTime() - deadline < 0 && !closed.await(ANSWER_POLL_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return CompletableFuture.failedFuture(new OutcomeUnknownException(
+                "The backup is not finished yet. If that lasts, check that the cluster has a leader,"
+                        + " and that the leader has raftify.backup.location and this member's release of raftify."));
+    }
+
     private void loop() {
         try {
             while (!closed.await(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
+                Set<Long> requested = Set.of();
                 try {
-                    tick();
+                    Set<Long> unanswered = requests.unanswered();
+                    requested = node.status().leading() ? unanswered : Set.of();
+                    tick(requested);
                 } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
-                    failed(failure);
+                    failed(failure, requested);
                 }
             }
         } catch (InterruptedException interrupted) {
@@ -72,15 +103,16 @@ final class BackupSchedule implements AutoCloseable {
         }
     }
 
-    private void tick() throws IOException {
+    /** The requests have arrived before this call, so the backup that answers them begins after them. */
+    private void tick(Set<Long> requested) throws IOException {
         boolean led = leading;
         String clusterId = job.origins().observe();
         leading = clusterId != null && node.status().leading();
-        boolean due = leading && (!led || (backoff.isZero() && job.isDue()));
+        boolean due = leading && (!led || !requested.isEmpty() || (backoff.isZero() && job.isDue()));
         if (clusterId == null || !(due || System.nanoTime() - nextRun >= 0)) {
             return;
         }
-        if (!job.run(clusterId)) {
+        if (!job.run(clusterId, !requested.isEmpty(), name -> requests.answer(requested, new Answer(true, name)))) {
             // The run says nothing about the store, so an earlier failure still stands.
             nextRun = System.nanoTime() + min(interval, FIRST_BACKOFF).toNanos();
             return;
@@ -93,7 +125,7 @@ final class BackupSchedule implements AutoCloseable {
         nextRun = System.nanoTime() + min(interval, REFRESH).toNanos();
     }
 
-    private void failed(Throwable failure) {
+    private void failed(Throwable failure, Set<Long> requested) {
         if (closed.getCount() == 0) {
             log.debug("A backup ended with the application", failure);
             return;
@@ -107,8 +139,11 @@ final class BackupSchedule implements AutoCloseable {
         String action = cause instanceof RaftException
                 ? "Check that the cluster has a quorum, and that this member serves"
                 : "Check the store, its free space and this member's access";
-        warning = "Backups to " + location + " fail (" + (readable ? cause.getMessage() : cause) + "). " + action
-                + ". The member retries in " + backoff.toSeconds() + " s.";
+        String error =
+                "Backups to " + location + " fail (" + (readable ? cause.getMessage() : cause) + "). " + action + ".";
+        warning = error + " The member retries in " + backoff.toSeconds() + " s.";
+        String leader = node.status().nodeId();
+        requests.answer(requested, new Answer(false, "The leader " + leader + " has written no backup. " + error));
         failures.incrementAndGet();
         log.warn("{}", warning);
         log.debug("The cause of the failed backup", failure);

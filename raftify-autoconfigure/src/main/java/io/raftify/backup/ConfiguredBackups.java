@@ -3,6 +3,7 @@ package io.raftify.backup;
 import io.raftify.actuate.BackupMetrics;
 import io.raftify.internal.FileAccess;
 import io.raftify.internal.StartupWait;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,16 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
             node.addWarning("backupsCompete", job::beyondLog);
             schedule.start();
         }
+    }
+
+    /** See {@link io.raftify.actuate.BackupTrigger#backUpNow}. */
+    CompletableFuture<String> backUpNow(long request, Duration timeout) {
+        if (!properties.rehearse().isEmpty() || settings.dataDir() == null) {
+            return CompletableFuture.failedFuture(
+                    new ProposalRejectedException(
+                            "No backup was written, because this member rehearses a restore or has no data directory. Ask another member."));
+        }
+        return schedule.backUpNow(request, timeout);
     }
 
     /** Explains an I/O error of {@link #start}. */

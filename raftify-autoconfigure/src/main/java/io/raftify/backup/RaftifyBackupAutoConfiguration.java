@@ -1,12 +1,15 @@
 package io.raftify.backup;
 
 import io.raftify.actuate.BackupMetrics;
+import io.raftify.actuate.BackupTrigger;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.replication.support.RestoreRehearsal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -33,7 +36,13 @@ import org.springframework.context.annotation.Configuration;
 public final class RaftifyBackupAutoConfiguration {
 
     /** Holds the backups, if there is a location. They start after all singletons exist, and so before the member. */
-    record Backups(@Nullable ConfiguredBackups configured) implements SmartInitializingSingleton, AutoCloseable {
+    record Backups(@Nullable ConfiguredBackups configured)
+            implements SmartInitializingSingleton, BackupTrigger, AutoCloseable {
+
+        @Override
+        public CompletableFuture<String> backUpNow(long request, Duration timeout) {
+            return configured != null ? configured.backUpNow(request, timeout) : NONE.backUpNow(request, timeout);
+        }
 
         @Override
         public void afterSingletonsInstantiated() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.ClusterChange;
+import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.RaftNode;
 import io.raftify.testing.LocalMembers;
 import java.io.IOException;
@@ -34,9 +35,13 @@ class LeaderChangeTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration HOUR = Duration.ofHours(1);
     private static final ConditionFactory PATIENTLY = await().atMost(TIMEOUT);
 
     private static final LocalMembers<ConfigurableApplicationContext> members = new LocalMembers<>();
+
+    /** The members outlive a test, and so do the answers that they have announced. */
+    private static final AtomicInteger requests = new AtomicInteger();
 
     private final List<BackupSchedule> schedules = new ArrayList<>();
 
@@ -98,6 +103,56 @@ class LeaderChangeTests {
         store.uploads.release();
 
         PATIENTLY.until(() -> schedule.failures() == 1);
+    }
+
+    @Test
+    void requestOfAFollowerGetsABackupThatBeganAfterIt() throws IOException {
+        lead(0);
+        HeldStore store = new HeldStore();
+        store.uploads.drainPermits();
+        schedule(0, store, HOUR);
+        BackupSchedule follower = schedule(1, new HeldStore(), HOUR);
+        PATIENTLY.until(store.uploads::hasQueuedThreads);
+        members.context("n0").getBean(BackupJobTests.Counter.class).increment();
+        long answered = node(0).readIndex(TIMEOUT).join();
+        long request = requests.incrementAndGet();
+
+        assertThat(follower.backUpNow(request, Duration.ofMillis(1)))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+        store.uploads.release();
+
+        String name = follower.backUpNow(request, TIMEOUT).join();
+        assertThat(backup(name).index()).isGreaterThanOrEqualTo(answered);
+        assertThat(follower.backUpNow(request, TIMEOUT).join()).isEqualTo(name);
+        PATIENTLY.during(Duration.ofSeconds(2)).until(() -> verifiedBackups() == 2);
+    }
+
+    @Test
+    void nextLeaderAnswersARequestThatItsPredecessorHasBegun() throws IOException {
+        lead(0);
+        HeldStore former = new HeldStore();
+        BackupSchedule asked = schedule(0, former, HOUR);
+        schedule(1, new HeldStore(), HOUR);
+        PATIENTLY.until(() -> verifiedBackups() == 1);
+        former.uploads.acquireUninterruptibly();
+        long request = requests.incrementAndGet();
+        assertThat(asked.backUpNow(request, Duration.ofMillis(1))).isCompletedExceptionally();
+        PATIENTLY.until(former.uploads::hasQueuedThreads);
+
+        lead(1);
+
+        assertThat(backup(asked.backUpNow(request, TIMEOUT).join()).verified()).isTrue();
+        assertThat(verifiedBackups()).isEqualTo(2);
+        former.uploads.release();
+    }
+
+    private StoredBackup backup(String name) throws IOException {
+        return StoredBackup.among(new DirectoryBackupStore(location).list("shop")).stream()
+                .filter(backup -> backup.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Each change comes just after the leader has begun a backup, and so meets one of its first steps. */

@@ -2,8 +2,10 @@ package io.raftify.cli;
 
 import static io.raftify.cli.Raftify.text;
 
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** The {@code backups} subcommand. */
@@ -11,8 +13,22 @@ import tools.jackson.databind.JsonNode;
 @NullMarked
 final class Backups extends Subcommand {
 
+    @Option(
+            names = "--now",
+            description = "Has the leader write a backup now, waits until it is verified, and prints its name.")
+    private boolean now;
+
     @Override
     void run(Raftify cli) {
+        if (now) {
+            Retry.untilDone(
+                    cli, "backup", Map.of(), (written, retried) -> cli.out().println(text(written, "name")));
+        } else {
+            list(cli);
+        }
+    }
+
+    private static void list(Raftify cli) {
         JsonNode answer = cli.memberForOutput().endpoint("raftbackups").get("");
         // The application's settings may rename or wrap the fields.
         JsonNode standard = answer.has("backups")

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +31,15 @@ final class Call extends Subcommand {
     private static final Duration PATIENCE_WITH_CALLS = Duration.ofSeconds(30);
 
     private static final int LARGEST_RESULT = 256 << 20;
+
+    /** What gRPC reports if nothing listens on a port, or if its server speaks another protocol or has other services. */
+    private static final Pattern NO_SERVICE = Pattern.compile(
+            "Network closed|io exception|http2 exception|HTTP status code|UNIMPLEMENTED|First received frame");
+
+    private static final String SERVICE_ADVICE =
+            "\nThis command needs the gRPC service of a running member, which is off by default."
+                    + " To turn it on, add spring-boot-starter-grpc-server and set raftify.service.enabled=true."
+                    + " Give --service the spring.grpc.server.port, not the HTTP port, and https if that port uses TLS.";
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Of the command; of a query, bean.method.")
     private String name = "";
@@ -76,9 +86,16 @@ final class Call extends Subcommand {
             throw failed.fate() == Fate.UNKNOWN && !query
                     ? new Failure(
                             Failure.NOT_YET,
-                            failed.getMessage() + "\nWhether it was done is not known. To find out: --key " + used)
-                    : new Failure(Failure.REFUSED, String.valueOf(failed.getMessage()));
+                            describe(failed) + "\nWhether it was done is not known. To find out: --key " + used)
+                    : new Failure(Failure.REFUSED, describe(failed));
         }
+    }
+
+    private static String describe(CallFailedException failed) {
+        String message = String.valueOf(failed.getMessage());
+        boolean lacksService =
+                failed.fate() != Fate.THROWN && NO_SERVICE.matcher(message).find();
+        return lacksService ? message + SERVICE_ADVICE : message;
     }
 
     private static ChannelCredentials credentials(Raftify cli, URI service) {

@@ -23,8 +23,9 @@ public record Attempt(String id, long term) {
 
     /**
      * Greater for each later effect of the same key, and of the same task if that is {@linkplain LeaderEffect#ordered ordered}. A receiver
-     * that ignores every position up to the last one that it accepted thereby fences a former leader. From format level 3 on, all attempts
-     * of an effect have the same position, until an operator retries its dead letter.
+     * that refuses every position below the last one that it accepted thereby fences a former leader. The effect should then throw, because
+     * a new cluster has lower positions too. From format level 3 on, all attempts of an effect have the same position, until an operator
+     * retries its dead letter.
      *
      * @throws IllegalStateException if this attempt was created by the constructor, or its task is ordered and the format level is below 3
      * @since 0.1.0

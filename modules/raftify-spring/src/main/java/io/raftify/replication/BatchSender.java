@@ -22,7 +22,9 @@ final class BatchSender<T> {
     private static final long TARGET_BYTES = 512 << 10;
 
     private static final String NEW_JOB_ADVICE =
-            " Only the latest job can be resumed. Before you send under any other name, remove the items that are already imported from the source, or they are imported twice.";
+            " Only the latest job can be resumed. Under any other name, the import starts again at the first item."
+                    + " That is safe if the import overwrites its entries, and no other command has changed them."
+                    + " Otherwise, first remove the items that are already imported from the source, or they are imported twice.";
 
     private final String job;
     private final Iterator<? extends T> source;

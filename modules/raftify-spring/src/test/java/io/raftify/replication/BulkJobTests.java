@@ -239,6 +239,8 @@ class BulkJobTests {
             assertThatIllegalStateException()
                     .isThrownBy(sendReversed)
                     .withMessageContaining("does not begin with")
+                    .withMessageContaining(
+                            "safe if the import overwrites its entries, and no other command has changed")
                     .withMessageContaining("imported twice");
             assertThat(BulkImport.send("load", items.iterator(), texts::load).state())
                     .isEqualTo(State.DONE);

@@ -233,7 +233,7 @@ final class Capture {
         if (object.getClass() != shape.raw()) {
             throw new UnfitValueException("an object of " + object.getClass().getName()
                     + " is where the declared class is " + shape.raw().getName()
-                    + ", and would be read back as that one" + SealedTypes.adviceFor(shape.raw()));
+                    + ", and would be read back as that one" + SealedTypes.adviceFor(shape.raw(), object));
         }
         List<Part> parts = shape.parts();
         try {

@@ -36,6 +36,9 @@ public final class SealedTypes {
 
     private static final ResolvableType UNKNOWN = ResolvableType.forClass(Object.class);
 
+    private static final String LAZY_REFERENCE_ADVICE =
+            "; it is a lazy JPA reference, so pass the entity's id, or a record with the values that are needed";
+
     /**
      * One class that a value of a sealed type can have.
      *
@@ -142,6 +145,10 @@ public final class SealedTypes {
 
     /** The clause for a value whose class is none of the {@link #subtypesOf}. */
     public static String notPermitted(Class<?> sealed, Object value) {
+        if (isLazyReference(value)) {
+            return "an object of " + value.getClass().getName() + " is not one of the permitted subtypes of "
+                    + sealed.getName() + LAZY_REFERENCE_ADVICE;
+        }
         return "an object of " + value.getClass().getName() + " is not one of the permitted subtypes of "
                 + sealed.getName() + ", and would be deserialized as another class; "
                 + (hasOpenLevel(sealed)
@@ -149,8 +156,17 @@ public final class SealedTypes {
                         : "seal its superclass and permit it");
     }
 
-    /** What to add to the rejection of a subclass of this declared class. */
-    public static String adviceFor(Class<?> concrete) {
+    /** Hibernate need not be on the class path. */
+    private static boolean isLazyReference(Object value) {
+        return Stream.of(value.getClass().getInterfaces())
+                .anyMatch(type -> type.getName().equals("org.hibernate.proxy.HibernateProxy"));
+    }
+
+    /** What to add to the rejection of a value whose class extends the declared one. */
+    public static String adviceFor(Class<?> concrete, Object value) {
+        if (isLazyReference(value)) {
+            return LAZY_REFERENCE_ADVICE;
+        }
         return concrete.isSealed()
                 ? "; make the sealed class abstract, or declare a sealed interface above it"
                 : "; declare the subclass itself, or an interface or abstract class that both extend";

@@ -62,7 +62,7 @@ final class ExactClassSerializer extends ValueSerializer<Object> {
                     generator,
                     "an object of " + value.getClass().getName() + " was given for the declared class " + type.getName()
                             + ", and would be read back as that one"
-                            + SealedTypes.adviceFor(type),
+                            + SealedTypes.adviceFor(type, value),
                     context.constructType(type));
         }
         if (deferred) {
