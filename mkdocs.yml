@@ -76,6 +76,7 @@ nav:
       - Timers: timers.md
       - Effects: effects.md
       - Journals: journals.md
+      - Move a running service: moving.md
       - Outbox recipes: outbox.md
       - Events: events.md
       - Recipes for browsers and jobs: recipes.md

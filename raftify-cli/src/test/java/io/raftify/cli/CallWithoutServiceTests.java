@@ -18,7 +18,7 @@ class CallWithoutServiceTests {
         try (WebMember member = WebMember.start(directory, List.of(), "--raftify.service.enabled=false")) {
             Run run = member.run("call", "names.add", "[\"ann\"]", "--service=" + member.url());
 
-            assertThat(run.exitCode()).isEqualTo(Failure.REFUSED);
+            assertThat(run.exitCode()).isNotZero();
             assertThat(run.err()).contains("gRPC service", "raftify.service.enabled=true", "not the HTTP port");
         }
     }

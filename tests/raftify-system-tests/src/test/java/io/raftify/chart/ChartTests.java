@@ -133,6 +133,16 @@ class ChartTests {
 
     @Test
     @Tag("slow")
+    void pauseOfTheTimersIsInTheMembersTemplateSoThatItsEndRestartsThem() throws Exception {
+        Release paused = Release.render("--set=members.pauseTimers=true,clients.enabled=true");
+
+        assertThat(Release.settings(paused.memberTemplate())).contains("raftify.timers.paused: true");
+        assertThat(Release.settings(paused.clientTemplate())).doesNotContain("raftify.timers.paused");
+        assertThat(Release.settings(Release.render().memberTemplate())).doesNotContain("raftify.timers.paused");
+    }
+
+    @Test
+    @Tag("slow")
     void derivesARevisionOnlyOnRequestAndOnlyForMembers() throws Exception {
         Release derived = Release.render(DERIVE, "--set=clients.enabled=true");
 
@@ -153,6 +163,7 @@ class ChartTests {
             true  | volumes[0].name=fees,volumes[0].configMap.name=fees-2
             true  | volumeMounts[0].name=tmp,volumeMounts[0].mountPath=/fees
             false | members.replicas=5
+            false | members.pauseTimers=true
             false | members.resources.limits.memory=2Gi
             false | members.javaOptions=-Xmx2g -Dshop.fee=1 -Xss1m
             false | members.unreadySeconds=9,startupSeconds=60,livenessSeconds=30,http.actuatorPath=/manage

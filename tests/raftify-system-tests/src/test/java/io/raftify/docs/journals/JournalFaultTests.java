@@ -197,7 +197,7 @@ class JournalFaultTests {
     }
 
     @Test
-    void timerThatAddsEntriesBeforeTheAdoptionForksTheHistoryUntilARebuild() throws Exception {
+    void withoutThePauseATimerForksTheHistoryUntilARebuild() throws Exception {
         startCluster("cluster", 1);
         leader().post("/begin-fees/1");
         awaitProgressOfDatabase();

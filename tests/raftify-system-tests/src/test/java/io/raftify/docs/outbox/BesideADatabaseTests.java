@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +50,9 @@ import org.springframework.web.client.RestClientException;
 class BesideADatabaseTests {
 
     private static final Pattern SQL = Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL);
-    private static final String BLOCK_WRITES = "REVOKE INSERT, UPDATE ON orders FROM members";
-    private static final String ALLOW_WRITES = "GRANT INSERT, UPDATE ON orders TO members";
+    private static final String PAUSED = "--raftify.timers.paused=true";
+    private static final String ADD_POSITION = "ALTER TABLE orders ADD COLUMN position bigint NOT NULL DEFAULT -1";
+    private static final String RESET_POSITIONS = "UPDATE orders SET position = -1";
     private static final int BUYERS = 4;
 
     /** The order whose time to pay ends after the backup must not expire before the test has paid it. */
@@ -74,6 +76,7 @@ class BesideADatabaseTests {
     private Path logs;
     private Postgres postgres;
     private JdbcClient jdbc;
+    private Instant timeToPayEnds = Instant.EPOCH;
 
     @BeforeEach
     void createTables(TestInfo test) throws Exception {
@@ -86,7 +89,7 @@ class BesideADatabaseTests {
         postgres.create();
         jdbc = postgres.jdbc();
         String page = Files.readString(Path.of("../../docs/database.md"));
-        assertThat(page).contains(BLOCK_WRITES);
+        assertThat(page).contains(PAUSED.substring(2), ADD_POSITION, RESET_POSITIONS);
         SQL.matcher(page).results().forEach(block -> execute(block.group(1)));
         execute("CREATE ROLE members; GRANT ALL ON orders, releases TO members");
     }
@@ -175,14 +178,13 @@ class BesideADatabaseTests {
     @Test
     void recipeBringsARestoredClusterIntoAgreement() throws Exception {
         byte[] backup = sellOutAroundABackup();
-        execute(BLOCK_WRITES);
-        restore(backup);
-        assertThat(sale().left()).as("the tickets that would be sold again").isEqualTo(3);
+        restore(backup, PAUSED);
+        assertThat(sale().left()).as("the tickets that would be sold again").isEqualTo(2);
 
         // The second run shows that an interrupted rebuild can be repeated.
         call("/rebuild");
         call("/rebuild");
-        execute(ALLOW_WRITES);
+        resume();
 
         Sale sale = awaitWritten();
         assertThat(table()).isEqualTo(sale.orders()).map(Order::status).containsExactly(PAID, PAID, EXPIRED, PAID);
@@ -195,11 +197,10 @@ class BesideADatabaseTests {
         byte[] backup = sellOutAroundABackup();
         // Order 5 has the ticket of order 3, whose row still says that it is reserved.
         execute("INSERT INTO orders (id, event, status, position) VALUES (5, " + EVENT + ", 'PAID', 1)");
-        execute(BLOCK_WRITES);
-        restore(backup);
+        restore(backup, PAUSED);
 
         call("/rebuild");
-        execute(ALLOW_WRITES);
+        resume();
 
         assertThat(tryToPay(3)).isFalse();
         assertThat(awaitWritten().left()).isZero();
@@ -207,9 +208,47 @@ class BesideADatabaseTests {
     }
 
     @Test
-    void withoutTheBlockAnOverdueTimerOverwritesAPaidOrder() throws Exception {
+    void newClusterBesideUsedRowsFailsItsWritesUntilThePositionsAreReset() throws Exception {
+        startCluster(1);
+        release(10);
+        for (int i = 0; i < 3; i++) {
+            order();
+        }
+        pay(3);
+        awaitWritten();
+        kill(members.get(0));
+        FileSystemUtils.deleteRecursively(directory.resolve("n1"));
+        members.get(0).start();
+
+        call("/rebuild");
+
+        patiently()
+                .untilAsserted(() -> assertThat(sale().errors()).anyMatch(error -> error.contains("higher position")));
+        execute(RESET_POSITIONS);
+        assertThat(awaitWritten().orders())
+                .isEqualTo(table())
+                .map(Order::status)
+                .containsExactly(EXPIRED, EXPIRED, PAID);
+    }
+
+    @Test
+    void rowThatIsOlderThanItsPositionColumnIsUpdated() {
+        execute("ALTER TABLE orders DROP COLUMN position");
+        execute("INSERT INTO orders VALUES (1, " + EVENT + ", 'RESERVED')");
+        execute(ADD_POSITION);
+        startCluster(1);
+
+        call("/rebuild");
+
+        awaitWritten();
+        assertThat(table()).containsExactly(new Order(1, EVENT, EXPIRED));
+    }
+
+    @Test
+    void withoutThePauseAnOverdueTimerOverwritesAPaidOrder() throws Exception {
         restore(sellOutAroundABackup());
 
+        patiently().until(() -> sale().orders().contains(new Order(2, EVENT, EXPIRED)));
         awaitWritten();
 
         assertThat(table()).contains(new Order(2, EVENT, EXPIRED));
@@ -245,6 +284,7 @@ class BesideADatabaseTests {
         pay(order());
         long paidLater = order();
         call("/hurry/" + paidLater + "/" + TIME_TO_PAY.toMillis());
+        timeToPayEnds = Instant.now().plus(TIME_TO_PAY);
         byte[] backup = leader().backup();
         pay(paidLater);
         order();
@@ -255,14 +295,23 @@ class BesideADatabaseTests {
         return backup;
     }
 
-    /** Returns when the timeout in the backup has fired. */
-    private void restore(byte[] backup) throws IOException {
+    /** Starts the member when the timeout in the backup is overdue. */
+    private void restore(byte[] backup, String... settings) throws IOException {
         ShopProcess member = members.get(0);
         member.restore(backup);
-        member.start();
+        patiently().until(() -> Instant.now().isAfter(timeToPayEnds));
+        member.startWith(settings);
         patiently().untilAsserted(() -> local(member));
         member.recover();
-        patiently().until(() -> sale().orders().contains(new Order(2, EVENT, EXPIRED)));
+    }
+
+    private void resume() {
+        ShopProcess member = members.get(0);
+        assertThat(local(member).alerts()).contains("timersPaused");
+        member.process().terminate();
+        member.process().awaitExit();
+        member.start();
+        patiently().untilAsserted(() -> assertThat(local(member).alerts()).doesNotContain("timersPaused"));
     }
 
     /** Each member has its own database user, so that one can lose its access. */

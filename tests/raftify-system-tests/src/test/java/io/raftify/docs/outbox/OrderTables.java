@@ -28,13 +28,18 @@ class OrderTables {
         if (order == null) {
             return;
         }
-        jdbc.sql("""
+        int written = jdbc.sql("""
                 INSERT INTO orders (id, event, status, position) VALUES (?, ?, ?, ?)
                 ON CONFLICT (id) DO UPDATE SET status = excluded.status, position = excluded.position
-                WHERE orders.position < excluded.position
+                WHERE orders.position <= excluded.position
                 """)
                 .params(order.id(), order.event(), order.status().name(), attempt.position())
                 .update();
+        if (written == 0) {
+            throw new IllegalStateException("The row of order " + key + " has a higher position."
+                    + " This is harmless once after a change of leader. If it repeats, restore or import first."
+                    + " Reset the positions only when the beans hold the tables' data.");
+        }
         if (order.status() != Status.RESERVED) {
             tickets.written(order.id(), null);
         }
@@ -55,5 +60,6 @@ class OrderTables {
                 .query(Order.class)
                 .list()
                 .forEach(row -> tickets.adopt(row, null));
+        tickets.writeAgain(null);
     }
 }

@@ -169,6 +169,32 @@ class OutboxRecipesTests {
         assertThat(table()).isEqualTo(Map.of(1L, 100L, 2L, 200L, 3L, 301L));
     }
 
+    @Test
+    void restoredEffectsFailUntilTheRowsAndTombstonesAreAdopted() throws Exception {
+        startCluster(1);
+        ShopProcess member = members.get(0);
+        holdChange(Step.BEFORE_STATEMENT, 1);
+        change(2, 200);
+        byte[] backupWithPendingEffects = member.backup();
+        member.post("/release");
+        change(1, ShopApplication.REMOVED);
+        change(2, 201);
+        assertReceiverIsRight("the backup");
+
+        killAll();
+        member.restore(backupWithPendingEffects);
+        member.start();
+        patiently().untilAsserted(member::status);
+        member.recover();
+        patiently()
+                .untilAsserted(() -> assertThat(member.state().errors())
+                        .hasSize(2)
+                        .allMatch(error -> error.contains("higher position")));
+        call("/adopt");
+
+        assertThat(awaitDelivery().prices()).isEqualTo(table()).isEqualTo(Map.of(2L, 201L));
+    }
+
     private void inject(Fault fault) throws Exception {
         ShopProcess held = switch (fault) {
             case PAUSE_BEFORE_STATEMENT -> holdChange(Step.BEFORE_STATEMENT, REMOVED_ITEM);

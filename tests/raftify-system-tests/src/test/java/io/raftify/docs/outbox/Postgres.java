@@ -95,7 +95,7 @@ public final class Postgres {
     }
 
     /** Creates a user who has only the rights of the role, and returns the URL for that user. */
-    String createUser(String user, String role) {
+    public String createUser(String user, String role) {
         jdbc().sql("CREATE USER " + user + " PASSWORD '" + password + "' IN ROLE " + role)
                 .update();
         return urlOf(user);

@@ -40,7 +40,7 @@ public class SaleApplication {
     record Local(boolean leader, Map<String, String> warnings, Set<String> alerts) {}
 
     /** @param unwritten the pending effects */
-    record Sale(int left, List<Order> orders, int unwritten) {}
+    record Sale(int left, List<Order> orders, int unwritten, List<String> errors) {}
 
     public static void main(String[] arguments) {
         SpringApplication.run(SaleApplication.class, arguments);
@@ -92,7 +92,8 @@ public class SaleApplication {
                         answer(in -> new Sale(
                                 tickets.left(EVENT),
                                 tickets.all(),
-                                timers.task("orders.write").pending())))
+                                timers.task("orders.write").pending(),
+                                ShopApplication.errors(timers, "orders.write"))))
                 .build();
     }
 

@@ -5,7 +5,9 @@ import io.raftify.annotation.LeaderEffect;
 import io.raftify.docs.outbox.Breakpoints.Step;
 import io.raftify.leadership.Leadership;
 import io.raftify.replication.PendingTimers;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -37,7 +39,8 @@ public class ShopApplication {
     /** @param lateStatements the statements that PostgreSQL has executed after a breakpoint held them */
     record Status(boolean leader, int held, int lateStatements) {}
 
-    record State(Map<Long, Long> prices, int pending) {}
+    /** @param errors the last errors of the pending writes */
+    record State(Map<Long, Long> prices, int pending, List<String> errors) {}
 
     /** The price that removes an item. */
     static final long REMOVED = -1;
@@ -65,7 +68,7 @@ public class ShopApplication {
             public int update(String sql, SqlParameterSource parameters) {
                 boolean late = BREAKPOINTS.pass(Step.BEFORE_STATEMENT);
                 int rows = super.update(
-                        checkPosition ? sql : sql.replaceAll("WHERE \\w+.position < excluded.position", ""),
+                        checkPosition ? sql : sql.replaceAll("WHERE \\w+.position <= excluded.position", ""),
                         parameters);
                 if (late) {
                     lateStatements.incrementAndGet();
@@ -88,11 +91,13 @@ public class ShopApplication {
     }
 
     @Bean
-    RouterFunction<ServerResponse> routes(Prices prices, PendingTimers timers, Leadership leadership) {
+    RouterFunction<ServerResponse> routes(
+            Prices prices, PriceMirror mirror, PendingTimers timers, Leadership leadership) {
         return RouterFunctions.route()
                 .POST("/change/{item}/{cents}", run(in -> change(prices, number(in, "item"), number(in, "cents"))))
                 .POST("/load/{count}", run(in -> prices.load(Math.toIntExact(number(in, "count")))))
                 .POST("/backfill", run(in -> prices.backfill(null)))
+                .POST("/adopt", run(in -> mirror.adopt()))
                 .POST("/hold/{step}", run(in -> BREAKPOINTS.set(Step.valueOf(in.pathVariable("step")))))
                 .POST("/release", run(in -> BREAKPOINTS.release()))
                 .GET(
@@ -100,8 +105,18 @@ public class ShopApplication {
                         in -> ServerResponse.ok()
                                 .body(new Status(
                                         leadership.token().isPresent(), BREAKPOINTS.held(), lateStatements.get())))
-                .GET("/state", in -> ServerResponse.ok().body(new State(prices.all(), timers.size())))
+                .GET(
+                        "/state",
+                        in -> ServerResponse.ok()
+                                .body(new State(prices.all(), timers.size(), errors(timers, "prices.mirror"))))
                 .build();
+    }
+
+    static List<String> errors(PendingTimers timers, String task) {
+        return timers.pending(task, 10).stream()
+                .map(PendingTimers.RowDetails::lastError)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static void change(Prices prices, long item, long cents) {

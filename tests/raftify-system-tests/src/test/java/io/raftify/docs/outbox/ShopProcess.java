@@ -24,8 +24,9 @@ import org.springframework.web.client.RestClient;
 public final class ShopProcess {
 
     private final String id;
+    private final Class<?> application;
     private final Path data;
-    private final ProcessBuilder builder;
+    private final List<String> arguments;
     private final RestClient http;
     private final ChildProcess process;
 
@@ -37,7 +38,8 @@ public final class ShopProcess {
         this.id = id;
         this.data = data;
         int port = FreePorts.one();
-        List<String> arguments = new ArrayList<>(List.of(
+        this.application = application;
+        arguments = new ArrayList<>(List.of(
                 "--spring.config.name=none", // The sample's application.yml is on the class path.
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
@@ -50,7 +52,6 @@ public final class ShopProcess {
                 "--raftify.snapshot.entries=500",
                 "--raftify.effects.drain-timeout=3s"));
         arguments.addAll(settings);
-        builder = Processes.quickJava(List.of("-Xmx256m"), Processes.classPath(), application.getName(), arguments);
         process = new ChildProcess(log, Duration.ofMinutes(2));
         SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(Duration.ofSeconds(5));
@@ -70,7 +71,14 @@ public final class ShopProcess {
     }
 
     public void start() {
-        process.start(builder);
+        startWith();
+    }
+
+    /** The settings apply only to this start. */
+    public void startWith(String... settings) {
+        List<String> all = new ArrayList<>(arguments);
+        all.addAll(List.of(settings));
+        process.start(Processes.quickJava(List.of("-Xmx256m"), Processes.classPath(), application.getName(), all));
     }
 
     public boolean isRunning() {

@@ -109,6 +109,7 @@ class Tickets {
             Status status = row.status() == Status.RESERVED ? Status.EXPIRED : row.status();
             save(new Order(row.id(), row.event(), status), context);
         }
+        context.schedule("orders.write", Long.toString(row.id()), Duration.ZERO);
     }
 
     /** Suits a small map. A large one needs the steps of {@link Prices#backfill}. */

@@ -1,0 +1,332 @@
+package io.raftify.docs.moving;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
+
+import io.raftify.docs.moving.PaymentsApplication.Progress;
+import io.raftify.docs.outbox.Postgres;
+import io.raftify.docs.outbox.ShopProcess;
+import io.raftify.member.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.web.client.RestClientException;
+
+/** Follows moving.md with PostgreSQL and three member processes, under traffic. Their logs are in {@code target/drills/moving}. */
+@Tag("slow")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Starts PostgreSQL with its Unix programs")
+class MoveTests {
+
+    private static final long SEED = Long.getLong("raftify.test.seed", 1);
+    private static final Path PAGE = Path.of("../../docs/moving.md");
+    private static final Path LOGS = Path.of("target/drills/moving");
+    private static final Pattern SQL = Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL);
+    private static final String PAUSED = "--raftify.timers.paused=true";
+    private static final int MEMBERS = 3;
+
+    /** The hold that is open in the backup must be captured within this time. */
+    private static final Duration SHORT_HOLD = Duration.ofSeconds(25);
+
+    private record Backup(String name) {}
+
+    private final List<ShopProcess> members = new CopyOnWriteArrayList<>();
+    private final List<Service> instances = new CopyOnWriteArrayList<>();
+    private final List<String> peers = new ArrayList<>();
+    private final Set<String> answered = new HashSet<>();
+
+    /** A build that is cancelled must not leave servers behind. */
+    private final Thread onExit = new Thread(new FutureTask<>(() -> {
+        stopProcesses();
+        return true;
+    }));
+
+    @TempDir
+    Path directory;
+
+    private Postgres postgres;
+    private Books books;
+    private String page;
+    private String oldUrl;
+    private String newUrl;
+    private @Nullable OldVersion old;
+    private int clusters;
+
+    @BeforeEach
+    void createTheOldTables() throws Exception {
+        FileSystemUtils.deleteRecursively(LOGS);
+        Files.createDirectories(LOGS);
+        page = Files.readString(PAGE);
+        postgres = new Postgres();
+        Runtime.getRuntime().addShutdownHook(onExit);
+        postgres.create();
+        books = new Books(postgres.jdbc());
+        books.create();
+        books.execute("CREATE ROLE writers");
+        oldUrl = postgres.createUser("payments_old", "writers");
+        newUrl = postgres.createUser("payments_new", "writers");
+        grantAllTables();
+        for (int i = 1; i <= MEMBERS; i++) {
+            peers.add("--raftify.cluster.peers.n" + i + "=127.0.0.1:" + FreePorts.one());
+        }
+    }
+
+    @AfterEach
+    void stopEverything() throws Exception {
+        Runtime.getRuntime().removeShutdownHook(onExit);
+        stopProcesses();
+    }
+
+    private void stopProcesses() throws Exception {
+        try {
+            killMembers();
+            if (old != null) {
+                old.close();
+            }
+        } finally {
+            if (postgres != null) {
+                postgres.delete();
+            }
+        }
+    }
+
+    @Test
+    void serviceGoesLiveGoesBackGoesLiveAgainAndIsRestored() throws Exception {
+        startOldVersion();
+        try (Traffic traffic = new Traffic(instances, SEED)) {
+            traffic.awaitMore();
+            books.execute(SQL.matcher(page).results().findFirst().orElseThrow().group(1));
+            grantAllTables();
+            goLive(traffic);
+            audit(traffic);
+        }
+        assertThatException().isThrownBy(() -> step("/import-accounts")).withMessageContaining("not CLOSED");
+
+        try (Traffic traffic = new Traffic(instances, SEED + 10)) {
+            traffic.awaitMore();
+            goBack();
+            traffic.awaitMore();
+            audit(traffic);
+        }
+
+        try (Traffic traffic = new Traffic(instances, SEED + 20)) {
+            traffic.awaitMore();
+            goLive(traffic);
+            audit(traffic);
+        }
+
+        restore(loseTheClusterAfterABackup());
+        try (Traffic traffic = new Traffic(instances, SEED + 40)) {
+            long runs = books.interestRuns();
+            traffic.awaitMore();
+            patiently().until(() -> books.interestRuns() > runs);
+            audit(traffic);
+        }
+    }
+
+    private void goLive(Traffic traffic) throws Exception {
+        follow("ALTER ROLE payments_new LOGIN");
+        startCluster();
+        books.execute("INSERT INTO account VALUES (1000000, 0)");
+        step("/import-accounts");
+        books.execute("DELETE FROM account WHERE id = 1000000");
+        long openAtTheMove = Objects.requireNonNull(old).hold("open-" + clusters, 1, 5, Duration.ofSeconds(1));
+        traffic.awaitMore();
+        assertThat(progress().unwritten()).as("the effects of the import").isZero();
+        assertThatException().isThrownBy(() -> step("/open")).withMessageContaining("do not hold the tables' data");
+
+        stopOldVersion();
+        step("/import-changes");
+        assertThat(rowsAreEqual()).isTrue();
+        follow("UPDATE hold SET position = -1 WHERE position > -1");
+        step("/open");
+        assertThat(backUpNow()).endsWith(".zip");
+
+        traffic.awaitMore();
+        patiently().until(() -> books.count("hold WHERE status = 'EXPIRED' AND id = " + openAtTheMove) == 1);
+    }
+
+    private void goBack() {
+        patiently().until(() -> members.get(0).post("/close", Map.of(), Boolean.class));
+        awaitWritten();
+        assertThat(rowsAreEqual()).isTrue();
+        killMembers();
+        follow("ALTER ROLE payments_new NOLOGIN");
+        awaitNoSessionOf("payments_new");
+        String raiseSequence = "SELECT setval('hold_id_seq', max(id)) FROM hold";
+        assertThat(page).contains(raiseSequence);
+        books.jdbc().sql(raiseSequence).query(Long.class).single();
+        startOldVersion();
+    }
+
+    /** In the backup, a hold is open and an interest run is ahead. Afterwards, the hold is captured and the run is paid. */
+    private String loseTheClusterAfterABackup() throws Exception {
+        Service service = instances.get(0);
+        String backup;
+        Instant deadline;
+        try (Traffic traffic = new Traffic(instances, SEED + 30)) {
+            traffic.awaitMore();
+            long hold = service.hold("captured-later", 1, 7, SHORT_HOLD);
+            deadline = Instant.now().plus(SHORT_HOLD);
+            backup = backUpNow();
+            assertThat(service.capture(hold, 2)).isTrue();
+            answered.add("captured-later");
+            long runs = books.interestRuns();
+            patiently().until(() -> books.interestRuns() > runs + 1);
+            audit(traffic);
+        }
+        killMembers();
+        awaitNoSessionOf("payments_new");
+        patiently().until(() -> Instant.now().isAfter(deadline));
+        return backup;
+    }
+
+    private void restore(String backup) throws Exception {
+        startCluster(PAUSED, "--raftify.backup.restore=" + backup);
+        members.forEach(member -> assertThat(progressOf(member).warnings()).containsKey("timersPaused"));
+        step("/adopt");
+        assertThat(progress().isSent()).isTrue();
+
+        for (ShopProcess member : members) {
+            member.process().terminate();
+            member.process().awaitExit();
+            member.start();
+            awaitReady(member);
+        }
+        members.forEach(member -> assertThat(progressOf(member).warnings()).doesNotContainKey("timersPaused"));
+        admitCallers();
+    }
+
+    private void audit(Traffic traffic) throws Exception {
+        answered.addAll(traffic.finish());
+        if (!members.isEmpty()) {
+            awaitWritten();
+            patiently().until(this::rowsAreEqual);
+        }
+        books.assertHaveExactly(answered);
+    }
+
+    private void startOldVersion() {
+        follow("ALTER ROLE payments_old LOGIN");
+        old = new OldVersion(oldUrl);
+        instances.add(old);
+    }
+
+    private void stopOldVersion() {
+        instances.remove(old);
+        Objects.requireNonNull(old).close();
+        follow("ALTER ROLE payments_old NOLOGIN");
+        awaitNoSessionOf("payments_old");
+    }
+
+    private void awaitNoSessionOf(String role) {
+        patiently().until(() -> books.count("pg_stat_activity WHERE usename = '" + role + "'") == 0);
+    }
+
+    /** Runs a statement that the page must contain. */
+    private void follow(String statement) {
+        assertThat(page).contains(statement.replaceFirst(".* (\\w*LOGIN)$", "$1"));
+        books.execute(statement);
+    }
+
+    private void grantAllTables() {
+        books.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO writers");
+        books.execute("GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO writers");
+    }
+
+    /** Starts on empty disks. Callers reach the members at once, unless those are paused, so a closed bean must refuse them. */
+    private void startCluster(String... settings) {
+        clusters++;
+        for (int i = 1; i <= MEMBERS; i++) {
+            members.add(start(i, settings));
+        }
+        members.forEach(MoveTests::awaitReady);
+        if (!List.of(settings).contains(PAUSED)) {
+            admitCallers();
+        }
+    }
+
+    private void admitCallers() {
+        members.forEach(member -> instances.add(new Service.Member(member)));
+    }
+
+    private ShopProcess start(int number, String... extraSettings) {
+        List<String> settings = new ArrayList<>(peers);
+        settings.add("--payments.url=" + newUrl);
+        settings.add("--payments.interest-cron=*/5 * * * * *");
+        settings.add("--raftify.backup.location=" + directory.resolve("backups"));
+        String files = clusters + "-n" + number;
+        Path log = LOGS.resolve(files + ".log");
+        ShopProcess member =
+                new ShopProcess(PaymentsApplication.class, "n" + number, directory.resolve(files), log, settings);
+        member.startWith(extraSettings);
+        return member;
+    }
+
+    private static void awaitReady(ShopProcess member) {
+        patiently()
+                .failFast("The member has ended.", () -> !member.process().isAlive())
+                .untilAsserted(() -> progressOf(member));
+    }
+
+    private void killMembers() {
+        instances.removeIf(Service.Member.class::isInstance);
+        members.forEach(member -> member.process().kill());
+        members.forEach(member -> member.process().awaitExit());
+        members.clear();
+    }
+
+    private void step(String path) {
+        members.get(0).post(path);
+    }
+
+    private String backUpNow() {
+        return patiently()
+                .until(() -> members.get(1).post("/actuator/raft/backup", Map.of(), Backup.class), backup -> true)
+                .name();
+    }
+
+    private boolean rowsAreEqual() {
+        return members.get(0).get("/rows-are-equal", Boolean.class);
+    }
+
+    private void awaitWritten() {
+        patiently().untilAsserted(() -> assertThat(progress()).matches(now -> now.isSent() && now.unwritten() == 0));
+    }
+
+    private Progress progress() {
+        return progressOf(members.get(0));
+    }
+
+    private static Progress progressOf(ShopProcess member) {
+        return member.get("/progress", Progress.class);
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(Duration.ofMinutes(2))
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(250))
+                .ignoreExceptionsInstanceOf(RestClientException.class);
+    }
+}
