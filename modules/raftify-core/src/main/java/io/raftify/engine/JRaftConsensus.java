@@ -86,6 +86,7 @@ final class JRaftConsensus implements Consensus {
     private final ReadIndexRequest question;
     private final PeerId self;
     private volatile boolean initialised;
+    private volatile @Nullable Thread startingThread;
     private volatile boolean beganAsLearner;
     private volatile State last = new State(0, 0, 0, 0, Membership.NONE);
 
@@ -147,9 +148,14 @@ final class JRaftConsensus implements Consensus {
                 .build();
     }
 
-    /** A vote can time out while the candidate waits for its log. The engine would still count the vote of an only voter, and throw. */
+    /**
+     * A vote can time out while the candidate waits for its log. The engine would still count the vote of an only voter, and throw. It
+     * also throws if its timer has elected an only voter before the start does.
+     */
     private boolean mayElectItself() {
-        return parts.replica().mayLeadAlone() && role() == Role.CANDIDATE;
+        Thread starting = startingThread;
+        boolean overtakesTheStart = starting != null && starting != Thread.currentThread();
+        return !overtakesTheStart && parts.replica().mayLeadAlone() && role() == Role.CANDIDATE;
     }
 
     /** Passes on what the leader sends, as far as this member's disk allows. */
@@ -209,7 +215,11 @@ final class JRaftConsensus implements Consensus {
 
     private void init() {
         initialised = true;
-        if (!node.init(EngineSettings.nodeOptions(settings, services, stateMachine, parts.snapshots(), senders))) {
+        startingThread = Thread.currentThread();
+        boolean started =
+                node.init(EngineSettings.nodeOptions(settings, services, stateMachine, parts.snapshots(), senders));
+        startingThread = null;
+        if (!started) {
             throw new NodeStartException(
                     NodeStartException.Reason.ENGINE,
                     "The consensus engine could not start; the log lines of com.alipay.sofa.jraft above say why.");

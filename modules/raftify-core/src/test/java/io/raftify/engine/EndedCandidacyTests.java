@@ -1,6 +1,7 @@
 package io.raftify.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.core.Elections;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -9,7 +10,9 @@ import io.raftify.member.TestCluster;
 import io.raftify.member.consensus.Consensus;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EndedCandidacyTests {
 
     private final AtomicBoolean endsNextCandidacy = new AtomicBoolean();
+    private final AtomicBoolean ledBeforeTheStart = new AtomicBoolean();
 
     @Test
     void onlyVoterStartsAlthoughItsFirstCandidacyTimesOut(@TempDir Path directory) {
@@ -39,6 +43,46 @@ class EndedCandidacyTests {
 
             assertThat(restarted.read()).containsExactly("after the first start", "after the restart");
         }
+    }
+
+    @Test
+    void onlyVoterStartsAlthoughItsTimerStandsBeforeTheStartDoes(@TempDir Path directory) {
+        try (TestCluster cluster =
+                TestCluster.of(1, directory).withEngines(parts -> EngineLocks.engineWith(parts, this::stallingStart))) {
+            TestCluster.Member founder = cluster.startAll().leader();
+            founder.write("after the start");
+
+            assertThat(ledBeforeTheStart)
+                    .as("whether the start has made a leader stand, which throws until its first entry is committed")
+                    .isFalse();
+            assertThat(founder.read()).containsExactly("after the start");
+        }
+    }
+
+    /** Holds up the start before it takes the lock for its own election, until the timer has won, or has stood twice. */
+    private Lock stallingStart(NodeImpl node) {
+        AtomicInteger candidacies = new AtomicInteger();
+        Lock lock = EngineInternals.writeLock(node);
+        return (Lock) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Lock.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("lock") && isCalledByTheStart()) {
+                        await().atMost(Duration.ofSeconds(30))
+                                .until(() -> node.getNodeState() == State.STATE_LEADER || candidacies.get() >= 2);
+                        ledBeforeTheStart.set(node.getNodeState() == State.STATE_LEADER);
+                    }
+                    if (method.getName().equals("unlock") && node.getNodeState() == State.STATE_CANDIDATE) {
+                        candidacies.incrementAndGet();
+                    }
+                    return method.invoke(lock, arguments);
+                });
+    }
+
+    private static boolean isCalledByTheStart() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> frame.getClassName().equals(NodeImpl.class.getName()))
+                        .findFirst()
+                        .filter(frame -> frame.getMethodName().equals("init"))
+                        .isPresent());
     }
 
     private Consensus engine(Consensus.Parts parts) {
