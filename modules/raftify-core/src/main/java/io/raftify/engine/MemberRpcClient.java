@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -128,15 +129,32 @@ final class MemberRpcClient implements RpcClient {
         InvokeCallback given = isHeartbeat(request) ? oneAtATime(callback) : callback;
         MemberTransport.Callback onAnswer = (answer, failure) -> complete(sentAs, reading, given, answer, failure);
         Duration timeout = Duration.ofMillis(timeoutMs);
-        if (kind == MessageKind.INSTALL_SNAPSHOT) {
-            timeout = installs.next(endpoint.getIp(), timeout, current.tables().storedBytes());
-            onAnswer = installs.watching(endpoint.getIp(), timeout, onAnswer);
+        if (request instanceof InstallSnapshotRequest install) {
+            install(current, endpoint.getIp(), install, timeout, onAnswer);
+            return;
         }
         ByteString payload = ((Message) request).toByteString();
         if (sent != null && sent.waived()) {
             payload = LeaseWaiver.addTo(payload);
         }
         current.transport().call(endpoint.getIp(), sentAs.number(), payload, timeout, onAnswer);
+    }
+
+    private void install(
+            MemberServices current,
+            String peer,
+            InstallSnapshotRequest request,
+            Duration engineTimeout,
+            MemberTransport.Callback onAnswer) {
+        Duration timeout = installs.next(peer, engineTimeout, current.tables().storedBytes());
+        int kind = MessageKind.INSTALL_SNAPSHOT.number();
+        InstallCall call = new InstallCall(
+                (left, callback) -> current.transport().call(peer, kind, request.toByteString(), left, callback),
+                () -> current.storedTerm() == request.getTerm()
+                        && current.rules().silence() == null,
+                timeout,
+                installs.watching(peer, timeout, onAnswer));
+        call.send();
     }
 
     private InvokeCallback oneAtATime(InvokeCallback callback) {

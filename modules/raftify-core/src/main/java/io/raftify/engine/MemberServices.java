@@ -63,6 +63,10 @@ final class MemberServices implements JRaftServiceFactory {
         return parts.replica().tables();
     }
 
+    long storedTerm() {
+        return meta.getTerm();
+    }
+
     PeerRules rules() {
         return parts.rules();
     }
