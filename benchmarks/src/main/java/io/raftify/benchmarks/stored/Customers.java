@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.stored;
 
+import io.raftify.annotation.Added;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A stored map with rows of about 300 bytes. The subclasses are two versions of one bean, and the second adds a component. */
+/** A stored map with rows of about 300 bytes. The subclasses are versions of one bean, and the later ones add a component. */
 abstract class Customers<V> implements Sized {
 
     record Address(String street, String city, String postalCode, String country) {}
@@ -53,6 +54,21 @@ abstract class Customers<V> implements Sized {
             List<String> tags,
             @Nullable String phone) {
         CustomerWithPhone {
+            tags = List.copyOf(tags);
+        }
+    }
+
+    record CustomerWithAddedPhone(
+            UUID id,
+            String name,
+            String email,
+            Address address,
+            Instant since,
+            BigDecimal balance,
+            int orders,
+            List<String> tags,
+            @Added @Nullable String phone) {
+        CustomerWithAddedPhone {
             tags = List.copyOf(tags);
         }
     }

@@ -40,7 +40,8 @@ final class OperationsBenchmark {
             for (int entries : settings.sizes()) {
                 SizeTable.Column column = table.new Column(entries);
                 if (settings.includes("convert")) {
-                    convert(column);
+                    convert(column, CustomersWithPhone.class, "another component");
+                    convert(column, CustomersWithAddedPhone.class, "an @Added component");
                 }
                 if (settings.onlyConverts()) {
                     continue;
@@ -94,21 +95,19 @@ final class OperationsBenchmark {
         return loaded;
     }
 
-    /** Compares a restart with the start of a version whose value record has another component, which rewrites every row. */
-    private void convert(SizeTable.Column column) throws Exception {
+    /** Compares a restart with the start of a version whose value record has another component. */
+    private void convert(SizeTable.Column column, Class<? extends Customers<?>> version, String change)
+            throws Exception {
         int entries = column.entries();
         try (OrdersMember member = new OrdersMember(shared, null)) {
             member.start(OriginalCustomers.class);
             member.run(host -> host.inBatches(0, entries, host.bean(OriginalCustomers.class)::fill));
             long plainStart = member.start(OriginalCustomers.class);
-            long added = member.start(CustomersWithPhone.class) - plainStart;
-            int converted =
-                    member.call(host -> host.bean(CustomersWithPhone.class).size());
+            long added = member.start(version) - plainStart;
+            int converted = member.call(host -> host.bean(version).size());
             Timing.requireEqual("The size after the conversion", entries, converted);
-            column.addPerEntry(
-                    "Conversion to a record with another component, as the added start time",
-                    new Timing(entries, added));
-            column.add("That conversion, entries per second", entries * 1e9 / added);
+            column.addPerEntry("A record with " + change + ", as the added start time", new Timing(entries, added));
+            column.add("A record with " + change + ", entries per second", entries * 1e9 / added);
         }
     }
 

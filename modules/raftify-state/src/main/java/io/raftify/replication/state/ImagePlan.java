@@ -158,8 +158,11 @@ final class ImagePlan {
 
     /** The places in a section whose types differ from those of its field. */
     List<SchemaType.Change> changes(int section, StateField field) {
-        String schema = entries.get(section).schema().replaceFirst("^stored ", "");
-        return writtenTypes.obtain().apply(schema).changesTo(field.model());
+        return writtenType(section).changesTo(field.model());
+    }
+
+    SchemaType writtenType(int section) {
+        return writtenTypes.obtain().apply(entries.get(section).schema().replaceFirst("^stored ", ""));
     }
 
     /** A line for each field of a class within the section that has another type now. */

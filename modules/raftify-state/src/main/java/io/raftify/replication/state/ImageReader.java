@@ -194,7 +194,13 @@ final class ImageReader implements GraphRoots {
                 keysBecomeFields |= change.was().isMap();
             }
         }
-        return reader.read(field, schema, value, reference);
+        return reader.read(
+                field,
+                schema,
+                value,
+                reference == null
+                        ? null
+                        : reference.writtenAs(() -> plan.writtenType(section).argument(1)));
     }
 
     private IOException unreadable(int section, @Nullable Throwable cause) {

@@ -37,7 +37,7 @@ public final class DirectRecords {
         }
     }
 
-    /** The bytes that the format's writer gives, or null. */
+    /** The bytes that the writer of a stored map's rows gives, or null. */
     public byte @Nullable [] write(Object value) {
         DirectForm root = form.obtain().orElse(null);
         if (root == null) {

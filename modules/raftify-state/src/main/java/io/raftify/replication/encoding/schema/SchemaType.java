@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A type as {@link StateSchema} describes it. It only makes values more readable, so whatever it cannot tell is {@link #UNKNOWN}. */
+/** A type as {@link StateSchema} describes it. Whatever it cannot tell is {@link #UNKNOWN}. */
 public final class SchemaType {
 
     public static final SchemaType UNKNOWN = new SchemaType("", List.of(), Map.of());
@@ -72,6 +72,10 @@ public final class SchemaType {
 
     public SchemaType field(String field) {
         return fields.getOrDefault(field, UNKNOWN);
+    }
+
+    public boolean hasField(String field) {
+        return fields.containsKey(field);
     }
 
     public boolean isSealed() {
