@@ -47,6 +47,7 @@ class Control implements SmartInitializingSingleton {
     private final ObjectProvider<RaftNode> member;
     private final ObjectProvider<History> history;
     private final ObjectProvider<Bulk> bulk;
+    private final ObjectProvider<Wallets> wallets;
     private final ObjectProvider<SlowSnapshots> slowSnapshots;
     private final HttpServer server;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
@@ -59,6 +60,7 @@ class Control implements SmartInitializingSingleton {
             ObjectProvider<RaftNode> member,
             ObjectProvider<History> history,
             ObjectProvider<Bulk> bulk,
+            ObjectProvider<Wallets> wallets,
             ObjectProvider<SlowSnapshots> slowSnapshots,
             @Value("${ledger.port}") int port)
             throws IOException {
@@ -67,6 +69,7 @@ class Control implements SmartInitializingSingleton {
         this.member = member;
         this.history = history;
         this.bulk = bulk;
+        this.wallets = wallets;
         this.slowSnapshots = slowSnapshots;
         this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), BACKLOG);
     }
@@ -118,6 +121,10 @@ class Control implements SmartInitializingSingleton {
             case "work" -> run(() -> Work.enabled = Boolean.parseBoolean(subject));
             case "history" -> run(() -> writeHistory(Integer.parseInt(subject)));
             case "history-sizes" -> history.getObject().sizes();
+            case "charge" -> wallets.getObject().charge(subject, request[2], Long.parseLong(request[3]), Integer.parseInt(request[4]), null);
+            case "mark" -> run(() -> wallets.getObject().mark());
+            case "audit" -> wallets.getObject().audit();
+            case "trust" -> member.getObject().trust(Duration.ofSeconds(20)).handle((chosen, refused) -> refused == null ? chosen : refused).join();
             case "lag" -> run(() -> Work.lagMillis = Long.parseLong(subject));
             case "keep" -> run(() -> bulk.getObject().keep(randomBytes(subject)));
             case "pass" -> pass(randomBytes(subject));

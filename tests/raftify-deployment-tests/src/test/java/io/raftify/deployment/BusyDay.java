@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Carries out a {@link DayPlan}. Members get the time to catch up only before the rollout, and before a fault that needs their state. */
-record BusyDay(BusyCluster busy) {
+record BusyDay(BusyCluster busy, Charges charges) {
 
     /** An outage that the last fault has caused must have the time to show. */
     private static final int LAST_REST_MILLIS = 6_000;
@@ -35,14 +35,26 @@ record BusyDay(BusyCluster busy) {
 
     private static final Duration LONGEST_SUCCESSION = Duration.ofSeconds(10);
 
+    /** A difference holds rows worth an eighth of the heap of 256 MB. */
+    private static final int OVERFLOW_MEGABYTES = 36;
+
     void run(DayPlan plan, Build next) {
         List<Fault> faults = plan.faults();
         injectAll(faults.subList(0, plan.rolloutAfter()));
         // The rollout takes minutes, and a day with an outage has already failed.
         busy.verifyNoOutage();
         busy.catchUp();
-        new Rollout(busy.cluster, busy.traffic).deploy(next, busy.cluster.members, (step, moment, replaced) -> {});
+        new Rollout(busy.cluster, busy.traffic).deploy(next, busy.cluster.members, (step, moment, replaced) -> {
+            if (moment == Rollout.Moment.STOPPING && plan.overflowsAt(step)) {
+                overflowDifferenceOf(replaced);
+            }
+        });
         injectAll(faults.subList(plan.rolloutAfter(), faults.size()));
+    }
+
+    private void overflowDifferenceOf(Instance absent) {
+        absent.process.awaitExit();
+        charges.burst("first", OVERFLOW_MEGABYTES);
     }
 
     private void injectAll(List<Fault> faults) {

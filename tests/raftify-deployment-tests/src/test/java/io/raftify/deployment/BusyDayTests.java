@@ -40,6 +40,11 @@ class BusyDayTests {
     /** "Disk" in docs/production.md asks for 200 MB, the reserve of 64 MB, and 3.25 times a table file of up to 8 MB. */
     private static final int VOLUME_MEGABYTES = 290;
 
+    /** The rows that overflow a difference make the table file 60 MB larger. */
+    private static final int VOLUME_WITH_WALLETS_MEGABYTES = VOLUME_MEGABYTES + 195;
+
+    private static final List<String> WALLETS = List.of("ledger.wallets=true");
+
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
         return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
@@ -50,9 +55,13 @@ class BusyDayTests {
     void everyAnswerStaysTrueAndAMajorityWithTheCurrentStateServes(long seed) throws IOException, InterruptedException {
         DayPlan plan = DayPlan.of(seed);
         System.out.println("seed " + seed + ": " + plan);
-        BusyCluster.run("busy-" + seed, new Setup(plan.history(), HEAP_BLOCKS, VOLUME_MEGABYTES), List.of(), busy -> {
-            new BusyDay(busy).run(plan, busy.compile(plan.edit()));
+        int volume = plan.edit() == Edit.FEE ? VOLUME_WITH_WALLETS_MEGABYTES : VOLUME_MEGABYTES;
+        BusyCluster.run("busy-" + seed, new Setup(plan.history(), HEAP_BLOCKS, volume), WALLETS, busy -> {
+            // The rollout replaces that member last, so it runs while the rows change.
+            Charges charges = new Charges(busy.cluster, busy.cluster.members.get(2));
+            new BusyDay(busy, charges).run(plan, busy.compile(plan.edit()));
             Audit audit = busy.finishAndVerify();
+            charges.finishAndVerify();
 
             busy.verifyNoOutage();
             assertThat(audit.periods(Edit.FEE))

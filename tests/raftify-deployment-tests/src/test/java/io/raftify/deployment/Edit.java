@@ -18,6 +18,8 @@ enum Edit {
     TIMER,
     ARGUMENT_FIELD,
     STATE_FIELD,
+    /** The values of the wallets have another field, which is marked and stays null. */
+    ADDED_FIELD,
     NEW_COMMAND,
     /** Payments have version 2 and an upcaster. */
     VERSION,

@@ -34,7 +34,6 @@ final class Instance {
 
     /** The server keeps idle connections, because a call would fail if its connection were closed at that moment. */
     private static final List<String> OPTIONS = List.of(
-            "-Xmx256m",
             "-Dsun.net.httpserver.nodelay=true",
             "-Dsun.net.httpserver.maxIdleConnections=10000",
             "-Dsun.net.httpserver.idleInterval=3600");
@@ -43,12 +42,14 @@ final class Instance {
     final ChildProcess process;
 
     private final int port = FreePorts.one();
+    private final List<String> options = new ArrayList<>(OPTIONS);
     private final List<String> properties;
     private final ReadWriteLock rotation = new ReentrantReadWriteLock(true);
     private volatile boolean inRotation;
     private volatile Build build;
 
-    Instance(String name, Build build, List<String> properties, Path work) {
+    Instance(String name, Build build, List<String> properties, Path work, int heapMegabytes) {
+        options.add("-Xmx" + heapMegabytes + "m");
         this.name = name;
         this.build = build;
         this.properties = properties;
@@ -68,7 +69,7 @@ final class Instance {
             arguments.add("--ledger.note-suffix=:SETTING");
         }
         ProcessBuilder builder = Processes.quickJava(
-                OPTIONS,
+                options,
                 libraries() + File.pathSeparator + next.classes(),
                 "com.example.ledger.LedgerApplication",
                 arguments);

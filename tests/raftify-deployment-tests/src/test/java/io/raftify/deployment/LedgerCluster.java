@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -49,6 +50,14 @@ final class LedgerCluster implements AutoCloseable {
     /** What the test has logged. */
     final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
+    /** Set it before the start. */
+    int heapMegabytes = 256;
+
+    private final Map<SlowLink, Set<String>> slowLinks = new HashMap<>();
+
+    /** 0 for links without a limit. */
+    private volatile long linkBytesPerSecond;
+
     private final List<Integer> raftPorts = FreePorts.find(NAMES.size());
     private final List<Integer> servicePorts = FreePorts.find(NAMES.size());
     private final List<Relay> relays = new ArrayList<>();
@@ -74,13 +83,28 @@ final class LedgerCluster implements AutoCloseable {
         log(hasVolumes() ? "each volume has " + megabytes + " MB" : "no volume can be mounted, so the disks are ample");
     }
 
+    /** Limits each connection between members. The first call must come before the start. */
+    void limitLinks(long bytesPerSecond) {
+        linkBytesPerSecond = bytesPerSecond;
+    }
+
+    /** Breaks the member's connections once. It needs {@linkplain #limitLinks limited links}. */
+    void resetLinksOf(Instance member) {
+        slowLinks.forEach((link, ends) -> {
+            if (ends.contains(member.name)) {
+                link.reset();
+            }
+        });
+        log("the connections of " + member + " are reset");
+    }
+
     boolean hasVolumes() {
         return !volumes.isEmpty();
     }
 
     /** Starts the members, and one client of each further build. */
     void start(Build build, Build... ofClients) {
-        NAMES.forEach(name -> members.add(new Instance(name, build, memberProperties(name), work)));
+        NAMES.forEach(name -> members.add(new Instance(name, build, memberProperties(name), work, heapMegabytes)));
         members.forEach(member -> member.start(build));
         members.forEach(this::awaitReady);
         List<String> properties = new ArrayList<>(common);
@@ -88,7 +112,7 @@ final class LedgerCluster implements AutoCloseable {
         properties.add("raftify.client.members="
                 + servicePorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
         for (Build each : ofClients) {
-            Instance client = new Instance("c" + (clients.size() + 1), each, properties, work);
+            Instance client = new Instance("c" + (clients.size() + 1), each, properties, work, heapMegabytes);
             clients.add(client);
             client.start(each);
         }
@@ -115,6 +139,11 @@ final class LedgerCluster implements AutoCloseable {
             return "127.0.0.1:" + port;
         }
         Set<String> link = Set.of(from, to);
+        if (linkBytesPerSecond > 0) {
+            SlowLink slow = new SlowLink(port, () -> linkBytesPerSecond);
+            slowLinks.put(slow, link);
+            return "127.0.0.1:" + slow.port();
+        }
         Relay relay = new Relay(
                 from + "-" + to,
                 () -> port,
@@ -208,6 +237,7 @@ final class LedgerCluster implements AutoCloseable {
     public void close() {
         instances().forEach(instance -> instance.process.kill());
         relays.forEach(Relay::close);
+        slowLinks.keySet().forEach(SlowLink::close);
         instances().forEach(instance -> instance.process.awaitExit());
         assertAll(volumes.stream().map(volume -> volume::close));
     }

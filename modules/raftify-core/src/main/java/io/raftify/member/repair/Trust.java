@@ -111,6 +111,7 @@ final class Trust {
         try {
             Map<String, Condition> peers;
             boolean resumed = run.member().divergence() != null;
+            boolean chosen;
             try {
                 requireUsable(run);
 
@@ -121,10 +122,10 @@ final class Trust {
                     log.warn("An operator has chosen the state of member {}, which serves again", self);
                     run.member().acceptState();
                 }
+                chosen = resumed || run.member().trust();
             } catch (RepairBlockedException blocked) {
                 throw new ProposalRejectedException("Nothing changed: " + blocked.getMessage() + ".");
             }
-            boolean chosen = resumed || run.member().trust();
             if (chosen) {
                 awaitWaitingPeers(run, peers);
             }

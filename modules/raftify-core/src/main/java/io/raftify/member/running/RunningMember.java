@@ -453,7 +453,7 @@ public final class RunningMember implements Replica, PeerRules {
     }
 
     /** See {@link Applier#trust}. */
-    public boolean trust() {
+    public boolean trust() throws RepairBlockedException {
         return applier.trust();
     }
 

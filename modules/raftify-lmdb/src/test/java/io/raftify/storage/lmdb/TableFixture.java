@@ -141,10 +141,14 @@ final class TableFixture implements MemberTables.Owner, AutoCloseable {
     }
 
     void restart() throws IOException {
+        restart(restored -> {});
+    }
+
+    void restart(MemberTables.Restorer restorer) throws IOException {
         close();
         failure = null;
         tables = create();
-        tables.restore(state(), restored -> {});
+        tables.restore(state(), restorer);
     }
 
     @Override

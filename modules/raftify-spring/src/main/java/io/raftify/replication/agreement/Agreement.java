@@ -171,6 +171,10 @@ public final class Agreement {
             passTime(tick.now());
         } else if (event instanceof Event.CopyRequested request) {
             waiting.addCopyRequest(request.peer(), request.atLeast());
+        } else if (event instanceof Event.CopyIsLarge) {
+            replacement.copyIsLarge();
+        } else if (event instanceof Event.Copied copy) {
+            replacement.largeCopies().count(copy);
         } else if (event instanceof Event.CopyFailed) {
             replacement.copyFailed();
         } else if (event instanceof Event.Resumed) {
@@ -395,6 +399,11 @@ public final class Agreement {
         return replacement.hasGivenUp();
     }
 
+    /** Whether this member's copies are so large and slow that no switch pauses for them. See {@link LargeCopies}. */
+    public boolean hasEndlessCopies() {
+        return replacement.largeCopies().areTooLong();
+    }
+
     /** Whether this member has neither {@linkplain Event.CaughtUp caught up} nor stored a copy. No rehearsal counts it until then. */
     public boolean isCatchingUp() {
         return !snapshots.hasCaughtUp();
@@ -435,7 +444,7 @@ public final class Agreement {
                 log.sealedMark(),
                 snapshots.stored(),
                 state.loss() == null,
-                state.isPrepared(),
+                state.isPrepared() && !replacement.largeCopies().delaysSwitch(),
                 captured == null ? null : new Vote(log.openMark(), state.beforeLoss(captured)),
                 sealRequest.isNeeded(),
                 claims.own(),

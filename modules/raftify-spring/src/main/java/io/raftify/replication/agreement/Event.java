@@ -77,6 +77,16 @@ public sealed interface Event {
     /** A peer has performed {@link Action.RequestCopy}. */
     record CopyRequested(String peer, long atLeast) implements Event {}
 
+    /** The running copy has fetched more rows than any difference in the heap has. The shell may repeat this event. */
+    record CopyIsLarge() implements Event {}
+
+    /**
+     * The member has loaded a copy, including its further rounds.
+     *
+     * @param duration in milliseconds, without those rounds
+     */
+    record Copied(boolean large, long duration) implements Event {}
+
     /** The requested copy has failed or timed out. */
     record CopyFailed() implements Event {}
 

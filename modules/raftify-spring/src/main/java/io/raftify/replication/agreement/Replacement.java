@@ -18,6 +18,7 @@ final class Replacement {
     private final Ticks ticks;
     private final List<Action> actions;
     private final CopyAttempts attempts = new CopyAttempts();
+    private final LargeCopies largeCopies = new LargeCopies();
 
     private boolean awaitsCopy;
 
@@ -91,7 +92,19 @@ final class Replacement {
         return mayBeBehind && state.canHold() && log.isReplaced(state.build());
     }
 
+    /** The event can arrive just after the copy has ended. */
+    void copyIsLarge() {
+        if (awaitsCopy) {
+            largeCopies.began();
+        }
+    }
+
+    LargeCopies largeCopies() {
+        return largeCopies;
+    }
+
     void copyFailed() {
+        largeCopies.ended();
         awaitsCopy = false;
         attempts.failed(ticks.now());
     }
@@ -124,6 +137,7 @@ final class Replacement {
 
     void load(Event.Loaded event) {
         state.restore(event.summary());
+        largeCopies.ended();
         awaitsCopy = false;
         Digest loaded = event.loaded();
         if (loaded == null) {

@@ -126,6 +126,9 @@ final class Watch {
         if (caughtUp && shell.rules().isCatchingUp()) {
             shell.step(new Event.CaughtUp());
         }
+        if (shell.copier.isRunningCopyLarge()) {
+            shell.step(new Event.CopyIsLarge());
+        }
         if (leaving != isLeaving()) {
             leaving = !leaving;
             shell.step(new Event.Leaving(leaving));

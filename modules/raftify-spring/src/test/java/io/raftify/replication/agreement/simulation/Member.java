@@ -117,6 +117,9 @@ final class Member {
     private boolean copyRequestSent;
     private long copyRequestedAt;
     private @Nullable Image arrivingCopy;
+    private boolean copyIsLarge;
+    private int largeCopiesLeft;
+    private int largeCopyMillis;
     private @Nullable Member successor;
 
     // The network.
@@ -687,10 +690,18 @@ final class Member {
             failCopy();
         } else if (!copyRequestSent) {
             copyRequestSent = true;
+            copyIsLarge = largeCopiesLeft > 0;
+            if (copyIsLarge) {
+                largeCopiesLeft--;
+                step(new Event.CopyIsLarge());
+            }
             source.step(new Event.CopyRequested(name(), request.atLeast()));
-        } else if (arrivingCopy != null && arrivingCopy.index() <= committed) {
+        } else if (arrivingCopy != null
+                && arrivingCopy.index() <= committed
+                && (!copyIsLarge || now - copyRequestedAt >= largeCopyMillis)) {
             Image copy = arrivingCopy;
             load(copy, true);
+            step(new Event.Copied(copyIsLarge, copyIsLarge ? largeCopyMillis : 0));
             cluster.countIf(rules().standing() == Standing.COPYING, Reached.COPY_REJECTED);
             if (rules().standing() == Standing.CONFIRMED) {
                 cluster.checker().hasCopied(this, copy.summary);
@@ -710,6 +721,12 @@ final class Member {
         step(new Event.Resumed());
         learnMembers(delivered);
         serveQuery();
+    }
+
+    /** That many of the next copies fetch more rows than a difference holds. */
+    void makeCopiesLarge(int copies, int millisEach) {
+        largeCopiesLeft = copies;
+        largeCopyMillis = millisEach;
     }
 
     void failCopy() {

@@ -34,8 +34,11 @@ record Mutation(
 
     private static final String PACKAGE = Agreement.class.getPackageName();
     private static final Path SOURCES = Path.of("src/main/java", PACKAGE.replace('.', '/'));
-    private static final List<Class<?>> SCRIPTS =
-            List.of(AgreementScriptTests.class, AvailabilityScriptTests.class, CatchUpScriptTests.class);
+    private static final List<Class<?>> SCRIPTS = List.of(
+            AgreementScriptTests.class,
+            AvailabilityScriptTests.class,
+            CatchUpScriptTests.class,
+            LargeCopyScriptTests.class);
     private static final Path LIST = Path.of("src/test/resources/agreement-mutations.txt");
 
     static List<Mutation> all() throws IOException {

@@ -93,7 +93,7 @@ final class Simulation {
 
     private @Nullable Failure run(long seed) {
         Plan plan = new Plan(seed);
-        Cluster cluster = new Cluster(plan.setup(), null);
+        Cluster cluster = start(plan.setup(), null);
         List<Step> steps = new ArrayList<>();
         try {
             while (steps.size() < plan.length()) {
@@ -114,13 +114,20 @@ final class Simulation {
     /** Returns the message of the failure; null if the run passes. */
     static @Nullable String replay(Setup setup, List<Step> steps, @Nullable StringBuilder story) {
         try {
-            Cluster cluster = new Cluster(setup, story);
+            Cluster cluster = start(setup, story);
             steps.forEach(cluster::perform);
             new Healing(cluster).run();
             return null;
         } catch (RuntimeException failure) {
             return describe(failure);
         }
+    }
+
+    /** The first member has no large copy. Each further one begins with two more, so that some have more than three in a row. */
+    private static Cluster start(Setup setup, @Nullable StringBuilder story) {
+        Cluster cluster = new Cluster(setup, story);
+        cluster.members().forEach(member -> member.makeCopiesLarge(2 * member.number(), 0));
+        return cluster;
     }
 
     private static String describe(RuntimeException failure) {
