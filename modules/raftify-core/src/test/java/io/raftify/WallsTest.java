@@ -30,6 +30,7 @@ class WallsTest {
             "dedup",
             "apply",
             "peers",
+            "overload",
             "calls",
             "progress",
             "membership",

@@ -130,8 +130,10 @@ public final class ClusterConnection implements AutoCloseable {
                         problem,
                         Status.INVALID_ARGUMENT.withDescription(problem).asRuntimeException(),
                         Protocol.TOO_LARGE);
+            } else if (headers.containsKey(URGENT)) {
+                failover.startUrgently();
             } else {
-                failover.start(headers.containsKey(URGENT) ? 0 : size);
+                failover.start(size);
             }
             return failover.result();
         }

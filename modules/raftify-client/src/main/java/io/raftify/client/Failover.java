@@ -87,6 +87,7 @@ final class Failover<T> {
     private final FateRecord<Attempt> attempts;
     private final RetryRule<Failed> rule;
     private long bytes;
+    private boolean urgent;
     private Connection last;
     private @Nullable Future<?> timer;
 
@@ -118,7 +119,15 @@ final class Failover<T> {
         return result;
     }
 
-    /** Sends the first attempt, unless the request's size exceeds what is left of the client's bounds. Size 0 is always admitted. */
+    /** Sends the first attempt of a request that takes no room within the client's bounds, and that retries for free. */
+    void startUrgently() {
+        synchronized (this) {
+            urgent = true;
+        }
+        start(0);
+    }
+
+    /** Sends the first attempt, unless the request's size exceeds what is left of the client's bounds. */
     @SuppressWarnings("FutureReturnValueIgnored")
     void start(long size) {
         synchronized (this) {
@@ -176,7 +185,7 @@ final class Failover<T> {
                 return;
             }
             boolean mayStart = !hasLiveAttempt(now) && !rule.isTooLateAfterOverload(now);
-            if (mayStart && now - rule.nextStart() >= 0 && !hasBudget(now)) {
+            if (mayStart && now - rule.nextStart() >= 0 && !payForAttempt(now)) {
                 rule.pauseForBudget(ThreadLocalRandom.current()::nextLong, now);
             }
             boolean paused = now - rule.nextStart() < 0;
@@ -195,9 +204,9 @@ final class Failover<T> {
         }
     }
 
-    /** Pays for the next attempt if the rule asks for that. An urgent call has the size 0, and retries for free. */
-    private boolean hasBudget(long now) {
-        return bytes == 0 || !rule.needsBudget() || members.retryBudget().take(now);
+    /** Pays for the next attempt if the rule asks for that. Returns false if the budget is spent. */
+    private boolean payForAttempt(long now) {
+        return urgent || !rule.needsBudget() || members.retryBudget().take(now);
     }
 
     private boolean hasLiveAttempt(long now) {

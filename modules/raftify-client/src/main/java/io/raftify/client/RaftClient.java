@@ -231,7 +231,7 @@ public final class RaftClient implements AutoCloseable {
         Failover<T> failover = new Failover<>(members, timeout, steps::add, request, RaftClient::raise);
         CompletableFuture<T> result = failover.result();
         result.whenComplete((value, thrown) -> steps.add(() -> {}));
-        steps.add(() -> failover.start(0));
+        steps.add(failover::startUrgently);
         try {
             while (!result.isDone()) {
                 steps.take().run();

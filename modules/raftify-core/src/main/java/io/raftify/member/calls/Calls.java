@@ -13,6 +13,7 @@ import io.raftify.member.consensus.Outcome;
 import io.raftify.member.dedup.CommandId;
 import io.raftify.member.dedup.RetryWindow;
 import io.raftify.member.dedup.StoredKeys;
+import io.raftify.member.overload.OverloadRule;
 import io.raftify.member.wire.ClientStamp;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
@@ -322,22 +323,6 @@ public final class Calls {
         return rejected;
     }
 
-    /** Whether the members have applied the entry, and keep this outcome in its session. */
-    private static boolean isKeptByMembers(Outcome.Kind kind) {
-        return switch (kind) {
-            case RESULT, NOT_KEPT, RESOLVED, KEY_REUSED, KEYS_FULL, SESSION_EXPIRED -> true;
-            case FORGOTTEN,
-                    UNKNOWN,
-                    NOT_TAKEN,
-                    KEY_EXPIRED,
-                    OVERLOADED,
-                    DISK_FULL,
-                    UNSUPPORTED,
-                    UNSUPPORTED_FOR_NOW,
-                    TOO_LARGE -> false;
-        };
-    }
-
     private static Outcome read(String leader, @Nullable ByteString answer, @Nullable CallFailure failure) {
         if (answer == null) {
             boolean sent = failure == null || failure.kind() != CallFailure.Kind.NOT_SENT;
@@ -380,11 +365,7 @@ public final class Calls {
         /** The member that was sent the entry last; null if none was, or if it has answered. */
         private @Nullable String sentTo;
 
-        /** How many members have been sent the entry and have not answered yet. */
-        private int unanswered;
-
-        /** Whether an answer was lost or came from the log, so that the entry may be in the log whatever others say. */
-        private boolean maybeInLog;
+        private final CallFate fate;
 
         private int attempts;
         private int transportFailures;
@@ -394,7 +375,6 @@ public final class Calls {
         private @Nullable String failedAt;
 
         private String lastReason = "it was not tried yet";
-        private boolean over;
 
         Call(Entry.Builder entry, int size, boolean priority, Duration timeout) {
             this.priority = priority;
@@ -405,6 +385,7 @@ public final class Calls {
             CallerSession.Begun begun = session.begin();
             this.id = begun.id();
             this.proposed = named(begun);
+            this.fate = CallFate.ofNewEntry();
         }
 
         /** Asks what became of another call, in whose place it speaks: that one may well be in the log. */
@@ -416,7 +397,7 @@ public final class Calls {
             this.session = new CallerSession(asked.session());
             this.id = asked;
             this.proposed = named(new CallerSession.Begun(asked, 0));
-            this.maybeInLog = true;
+            this.fate = CallFate.ofQuestion();
         }
 
         private ProposedEntry named(CallerSession.Begun begun) {
@@ -455,7 +436,7 @@ public final class Calls {
                     notBefore = begun;
                 }
                 // Also while a former leader has it: that one may be cut off, and its answer never come.
-                if (over || slot != null || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
+                if (fate.hasEnded() || slot != null || leader.equals(sentTo) || System.nanoTime() - notBefore < 0) {
                     return;
                 }
                 if (isOrdinary()) {
@@ -471,7 +452,7 @@ public final class Calls {
             }
         }
 
-        /** See {@link Outbox.Sender}. */
+        /** See {@link Outbox.SendAction}. */
         private void send(String leader, Runnable done) {
             if (OverloadRule.isAlmostOver(begun, deadline, System.nanoTime()) && hasWaitedForRoom()) {
                 abandon("its time is almost over");
@@ -503,11 +484,10 @@ public final class Calls {
 
         /** Returns null if the call has ended. */
         private synchronized @Nullable ProposedEntry beginAttempt(String leader) {
-            if (over) {
+            if (!fate.beginAttempt()) {
                 return null;
             }
             sentTo = leader;
-            unanswered++;
             attempts++;
             return proposed;
         }
@@ -527,17 +507,15 @@ public final class Calls {
 
         private void answered(String by, Outcome outcome, @Nullable CallFailure failure) {
             synchronized (this) {
-                unanswered--;
                 // The deadline can end the call before this answer does.
-                maybeInLog |= isKeptByMembers(outcome.kind());
-                if (over) {
+                fate.answered(outcome.kind());
+                if (fate.hasEnded()) {
                     // A call with priority can end at its commit. The next ones must not be rejected unnoticed as well.
                     if (priority && outcome.kind() == Outcome.Kind.FORGOTTEN) {
                         session.retire();
                     }
                     return;
                 }
-                maybeInLog |= outcome.kind() == Outcome.Kind.UNKNOWN;
             }
             String reason = outcome.reason();
             switch (outcome.kind()) {
@@ -771,7 +749,7 @@ public final class Calls {
         }
 
         private synchronized boolean isMaybeInLog() {
-            return maybeInLog || unanswered > 0;
+            return fate.isMaybeInLog();
         }
 
         private synchronized OutcomeUnknownException unknown(String why) {
@@ -803,10 +781,9 @@ public final class Calls {
         /** @return whether it ends now, and for the first time */
         private boolean isEnded(boolean outcomeKnown) {
             synchronized (this) {
-                if (over) {
+                if (!fate.end()) {
                     return false;
                 }
-                over = true;
                 if (outcomeKnown) {
                     endInSession();
                 } else {

@@ -33,7 +33,7 @@ final class Outbox {
     static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Sends one command. */
-    interface Sender {
+    interface SendAction {
 
         /** Runs {@code done} once, when the attempt has ended or was not made. */
         void send(String leader, Runnable done);
@@ -43,7 +43,7 @@ final class Outbox {
     static final class Slot {
 
         private final int size;
-        private final Sender sender;
+        private final SendAction action;
         private long number;
         private long notBefore;
         private boolean removed;
@@ -51,9 +51,9 @@ final class Outbox {
         /** Null while the command waits. */
         private @Nullable String sentTo;
 
-        Slot(int size, Sender sender) {
+        Slot(int size, SendAction action) {
             this.size = size;
-            this.sender = sender;
+            this.action = action;
         }
     }
 
@@ -240,7 +240,7 @@ final class Outbox {
         probe = needsProbe ? first : null;
         probedAt = now;
         needsProbe = false;
-        return () -> first.sender.send(to, () -> {
+        return () -> first.action.send(to, () -> {
             if (stream != null) {
                 stream.leave(first.size);
             }

@@ -2,6 +2,10 @@ package io.raftify.member.calls;
 
 import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.overload.CommitTime;
+import io.raftify.member.overload.OverloadRule;
+import io.raftify.member.overload.Sender;
+import io.raftify.member.overload.Ticket;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.WorkReferee;
 import java.util.ArrayList;
@@ -128,7 +132,10 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
         boolean needsWatch = false;
         synchronized (this) {
             long now = clock.getAsLong();
-            boolean crowded = rule.keepsRoomForOthers(arrival, gate);
+            if (!rule.hasBacklog()) {
+                gate.forgetRefusals();
+            }
+            boolean crowded = rule.keepsRoomForOthers(arrival, gate.isShortOfPlaces(), gate.isShortOfBytes());
             Ticket ticket = crowded ? null : rule.admit(arrival, now);
             if (ticket == null) {
                 refusal = crowded ? keptForOthers(gate, now) : refusalOrDrop(attempt, now);
@@ -155,7 +162,11 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
                 fields.hasCommand() ? workload.kindOf(fields.getCommand().asReadOnlyByteBuffer()) : null;
         WorkReferee.Origin origin = kind == null ? WorkReferee.Origin.CALLER : workload.originOf(kind);
         return new OverloadRule.Arrival(
-                kind, origin, Sender.of(attempt, origin), attempt.place().size(), attempt.deadline());
+                kind,
+                origin,
+                Sender.of(fields, origin, attempt.ofEffect()),
+                attempt.place().size(),
+                attempt.deadline());
     }
 
     private Outcome keptForOthers(PendingGate gate, long now) {
@@ -224,7 +235,7 @@ public final class ProposalQueue implements Calls.Leader, Pending.Waiter, ApplyW
             }
             if (rule.hasBacklog() && now - searchedAt >= SEARCH_INTERVAL_NANOS) {
                 searchedAt = now;
-                for (Proposal expiring : removeWaiting(proposal -> rule.expires(proposal.ticket, now))) {
+                for (Proposal expiring : removeWaiting(proposal -> rule.refuseIfExpired(proposal.ticket, now))) {
                     refused.add(refuse(expiring, refusalOrDrop(expiring.attempt, now)));
                 }
             }

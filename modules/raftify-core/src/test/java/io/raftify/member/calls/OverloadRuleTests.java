@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.member.calls.SimulatedLeader.Call;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.overload.OverloadRule;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;

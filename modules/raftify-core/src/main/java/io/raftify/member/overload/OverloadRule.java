@@ -1,4 +1,4 @@
-package io.raftify.member.calls;
+package io.raftify.member.overload;
 
 import io.raftify.node.WorkReferee.Kind;
 import io.raftify.node.WorkReferee.Origin;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * or thread, and all its times are in nanoseconds. Not thread-safe.
  */
 @NullMarked
-final class OverloadRule {
+public final class OverloadRule {
 
     /** Below the 16,384 slots of the engine's queues, so that the leader's commits reach its apply thread at once. */
-    static final int MAX_UNAPPLIED = 10_000;
+    public static final int MAX_UNAPPLIED = 10_000;
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long UNKNOWN_WORK = TimeUnit.MILLISECONDS.toNanos(1);
@@ -40,7 +40,7 @@ final class OverloadRule {
     private static final long LONGEST_USUAL_WAIT = SECOND / 4;
 
     /** What happens to the entry whose turn has come. */
-    enum Turn {
+    public enum Turn {
         PASS,
         WAIT,
         REFUSE
@@ -72,7 +72,7 @@ final class OverloadRule {
      * @param kind null for an entry without a command
      * @param size in bytes
      */
-    record Arrival(@Nullable Kind kind, Origin origin, Sender sender, int size, long deadline) {
+    public record Arrival(@Nullable Kind kind, Origin origin, Sender sender, int size, long deadline) {
 
         boolean isRefusable() {
             return kind != null && kind.refusable();
@@ -108,26 +108,28 @@ final class OverloadRule {
     private long lastRefusalAt;
 
     /** @param mayTakeTurns false if entries always enter the log in the order of their arrival */
-    OverloadRule(CommitTime commits, boolean mayTakeTurns, long now) {
+    public OverloadRule(CommitTime commits, boolean mayTakeTurns, long now) {
         this.commits = commits;
         this.mayTakeTurns = mayTakeTurns;
         this.lastRunAt = now;
     }
 
-    /** Whether the room that is left in the gate is kept for other senders than that of the entry, which already has its place. */
-    boolean keepsRoomForOthers(Arrival arrival, PendingGate gate) {
-        if (phase == Phase.NO_BACKLOG) {
-            gate.forgetRefusals();
-            return false;
-        }
-        return mayTakeTurns
+    /**
+     * Whether the room that is left for pending entries is kept for other senders than that of the entry, which already has its place.
+     *
+     * @param shortOfPlaces whether {@code max-pending} is nearly reached
+     * @param shortOfBytes whether {@code max-pending-bytes} is nearly reached
+     */
+    public boolean keepsRoomForOthers(Arrival arrival, boolean shortOfPlaces, boolean shortOfBytes) {
+        return hasBacklog()
+                && mayTakeTurns
                 && arrival.isRefusable()
-                && ((gate.isShortOfPlaces() && queues.holdsOverAQuarterOfEntries(arrival.sender()))
-                        || (gate.isShortOfBytes() && queues.holdsOverAQuarterOfBytes(arrival.sender())));
+                && ((shortOfPlaces && queues.holdsOverAQuarterOfEntries(arrival.sender()))
+                        || (shortOfBytes && queues.holdsOverAQuarterOfBytes(arrival.sender())));
     }
 
     /** Returns null if the entry is refused. */
-    @Nullable Ticket admit(Arrival arrival, long now) {
+    public @Nullable Ticket admit(Arrival arrival, long now) {
         updatePhase(now);
         Kind kind = arrival.kind();
         SenderQueues.Queue queue = queues.of(arrival.sender());
@@ -173,17 +175,17 @@ final class OverloadRule {
     }
 
     /** The waiting entry whose turn comes next. At least one must wait. */
-    Ticket next() {
+    public Ticket next() {
         return Objects.requireNonNull(queues.next(), "no entry waits");
     }
 
     /** Whether the log has room for a group of entries that begins with this one. */
-    boolean hasRoomForGroup(Ticket first, long now) {
+    public boolean hasRoomForGroup(Ticket first, long now) {
         return phase == Phase.NO_BACKLOG || roomInLog(first, now) >= LITTLE_WORK;
     }
 
     /** Whether the waiting entries are enough work for a group, however few they are. */
-    boolean hasGroupWaiting() {
+    public boolean hasGroupWaiting() {
         return phase != Phase.NO_BACKLOG && work() - loggedWork.by(WorkEstimate::mean) >= LITTLE_WORK;
     }
 
@@ -192,8 +194,8 @@ final class OverloadRule {
      *
      * @param heldUpByQuery whether a long query holds the leader up, so that a successor needs the entry at once
      */
-    Turn turnOf(Ticket ticket, boolean heldUpByQuery, long now) {
-        if (expires(ticket, now)) {
+    public Turn turnOf(Ticket ticket, boolean heldUpByQuery, long now) {
+        if (refuseIfExpired(ticket, now)) {
             return Turn.REFUSE;
         }
         boolean full = phase != Phase.NO_BACKLOG && roomInLog(ticket, now) <= 0;
@@ -218,8 +220,8 @@ final class OverloadRule {
         return Turn.PASS;
     }
 
-    /** Refuses a waiting entry whose time is almost over, so that its caller still learns that it was not applied. */
-    boolean expires(Ticket ticket, long now) {
+    /** Refuses a waiting entry whose time is almost over, so that its caller still learns that it was not applied. Returns whether it did. */
+    public boolean refuseIfExpired(Ticket ticket, long now) {
         if (phase == Phase.MEASURING) {
             // Nothing is measured during an outage. A command whose caller has left is late by any estimate.
             return ticket.refusable && now - ticket.deadline > 0;
@@ -242,22 +244,22 @@ final class OverloadRule {
     }
 
     /** Whether a call has just enough time left for a refusal. */
-    static boolean isAlmostOver(long begun, long deadline, long now) {
+    public static boolean isAlmostOver(long begun, long deadline, long now) {
         return deadline - now < Math.min(TIME_TO_ANSWER, (deadline - begun) / 10);
     }
 
-    /** Whether a waiting entry can {@linkplain #expires expire} now. */
-    boolean hasBacklog() {
+    /** Whether a waiting entry can {@linkplain #refuseIfExpired expire} now. */
+    public boolean hasBacklog() {
         return phase != Phase.NO_BACKLOG;
     }
 
     /** Whether the backlog has been measured. Only then is a late command a sign of overload. */
-    boolean isJudging() {
+    public boolean isJudging() {
         return phase == Phase.JUDGING || phase == Phase.REFUSING;
     }
 
     /** The entry is applied or refused, or this leader no longer has it. To be called once for each ticket. */
-    void remove(Ticket ticket) {
+    public void remove(Ticket ticket) {
         if (inLog.remove(ticket)) {
             loggedWork.remove(ticket.estimate);
         }
@@ -270,7 +272,7 @@ final class OverloadRule {
      *
      * @param ticket null unless this rule has passed its entry
      */
-    void ran(Kind kind, @Nullable Ticket ticket, long work, long waited, long now) {
+    public void ran(Kind kind, @Nullable Ticket ticket, long work, long waited, long now) {
         totalWork += work;
         // A short run that has waited behind others says nothing about its own command.
         boolean late = ticket != null && now - ticket.deadline > 0 && work > workOnTrial(ticket);
@@ -288,12 +290,12 @@ final class OverloadRule {
     }
 
     /** The entry was applied without running a command, so it gives no sample. */
-    void skipped(Ticket ticket, long work) {
+    public void skipped(Ticket ticket, long work) {
         queues.ran(ticket, work);
     }
 
     /** The estimated work of all admitted entries. */
-    long work() {
+    public long work() {
         return admittedWork.by(WorkEstimate::mean);
     }
 

@@ -1,4 +1,4 @@
-package io.raftify.member.calls;
+package io.raftify.member.overload;
 
 import io.raftify.member.wire.Entry;
 import io.raftify.node.WorkReferee.Origin;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param member empty unless the group is {@link Group#MEMBER}
  */
 @NullMarked
-record Sender(Group group, String member) {
+public record Sender(Group group, String member) {
 
     enum Group {
         CLIENTS,
@@ -23,16 +23,19 @@ record Sender(Group group, String member) {
     private static final Sender TIMERS = new Sender(Group.TIMERS, "");
     private static final Sender EFFECTS = new Sender(Group.EFFECTS, "");
 
-    /** The first match counts, so the locks of a client or an effect stay behind its commands. */
-    static Sender of(Attempt attempt, Origin origin) {
-        Entry entry = attempt.entry().fields();
+    /**
+     * The first match counts, so the locks of a client or an effect stay behind its commands.
+     *
+     * @param ofEffect whether an effect on this member has called the command
+     */
+    public static Sender of(Entry entry, Origin origin, boolean ofEffect) {
         if (entry.hasClient()) {
             return CLIENTS;
         }
         if (origin == Origin.TIMER) {
             return TIMERS;
         }
-        if (origin == Origin.EFFECT || (attempt.ofEffect() && entry.hasCommand())) {
+        if (origin == Origin.EFFECT || (ofEffect && entry.hasCommand())) {
             return EFFECTS;
         }
         return new Sender(Group.MEMBER, entry.getProposer());

@@ -1,4 +1,4 @@
-package io.raftify.member.calls;
+package io.raftify.member.overload;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * include the work ahead of it. All times are in nanoseconds. Not thread-safe.
  */
 @NullMarked
-final class CommitTime {
+public final class CommitTime {
 
     private static final int SAMPLES = 5;
     private static final int MAX_UNCOMMITTED = 1_024;
@@ -29,7 +29,7 @@ final class CommitTime {
     private long longest;
 
     /** To be called every few milliseconds while entries are under way. */
-    void look(long now, long lastIndex, long commitIndex) {
+    public void look(long now, long lastIndex, long commitIndex) {
         if (lastIndex > lastSeen && uncommitted.size() < MAX_UNCOMMITTED) {
             uncommitted.add(new Seen(lastIndex, now));
         }
@@ -55,7 +55,7 @@ final class CommitTime {
     }
 
     /** No look follows for a while, so the open measurements would be too long. */
-    void pause() {
+    public void pause() {
         uncommitted.clear();
     }
 

@@ -1,4 +1,4 @@
-package io.raftify.member.calls;
+package io.raftify.member.overload;
 
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;

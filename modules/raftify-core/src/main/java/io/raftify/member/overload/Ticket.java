@@ -1,10 +1,10 @@
-package io.raftify.member.calls;
+package io.raftify.member.overload;
 
 import org.jspecify.annotations.NullMarked;
 
 /** What the {@link OverloadRule} knows of an entry, from its arrival at the leader until it is applied or refused. Not thread-safe. */
 @NullMarked
-final class Ticket {
+public final class Ticket {
 
     static final long NOT_CHARGED = -1;
 
