@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -147,6 +148,42 @@ class OtherProgramsTests {
 
         assertPrintsFive(python, "program.py");
         assertRetriesAnUnansweredCall(python, "program.py");
+        assertPythonKeepsItsRetries(python);
+    }
+
+    /** With round robin, one failing member of three gets every third attempt. The successes must return the tokens that it takes. */
+    private void assertPythonKeepsItsRetries(String python) throws Exception {
+        write("raftify.json", snippet("json").replace("0.2s", "0.001s"));
+        write("many.py", snippet("python") + """
+                    for _ in range(400):
+                        ask(beans.Call, CallRequest(name="inventory.add"))
+                """);
+        AtomicInteger attempts = new AtomicInteger();
+        Server server = Grpc.newServerBuilderForPort(ports.get(0), InsecureServerCredentials.create())
+                .addService(new RaftServiceGrpc.RaftServiceImplBase() {
+                    @Override
+                    public void call(CallRequest request, StreamObserver<CallResponse> caller) {
+                        if (attempts.incrementAndGet() % 3 == 0) {
+                            caller.onError(Status.UNAVAILABLE.asRuntimeException());
+                        } else {
+                            query(request, caller);
+                        }
+                    }
+
+                    @Override
+                    public void query(CallRequest request, StreamObserver<CallResponse> caller) {
+                        caller.onNext(CallResponse.newBuilder().setResult("7").build());
+                        caller.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        try {
+            assertThat(run(python, "many.py")).isEqualTo("7");
+            assertThat(attempts).hasValueGreaterThanOrEqualTo(600);
+        } finally {
+            server.shutdownNow();
+        }
     }
 
     /** A machine may have several. The option fails with a protoc that is too old for optional fields, such as Debian 12's. */
@@ -214,7 +251,7 @@ class OtherProgramsTests {
             assertThat(run(command)).isEqualTo("7");
             assertThat(keys).hasSizeGreaterThan(1).containsOnly(keys.get(0));
         } finally {
-            server.shutdownNow();
+            server.shutdownNow().awaitTermination();
         }
     }
 

@@ -5,16 +5,21 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.ConcurrentModificationException;
+import java.util.Currency;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +27,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Proves with a short walk that an event is small. The sizes are upper bounds for a JVM without compressed pointers. An object of an
+ * Estimates with a short walk whether an event is small. The sizes are those of a JVM without compressed pointers. An object of an
  * unknown type counts as large. The walk runs no code of the application.
  */
 @NullMarked
@@ -46,6 +51,12 @@ final class EventSize {
 
     /** A {@code ZonedDateTime} with its parts. The rules of a zone are shared. */
     private static final int ZONED_TIME_BYTES = 256;
+
+    /** A {@code URI} or a {@code Locale} with its parts, but without their characters. */
+    private static final int PARSED_TEXT_BYTES = 384;
+
+    /** Such an object keeps its text, its parts, and their decoded forms. */
+    private static final int COPIES_OF_PARSED_TEXT = 3;
 
     private static final Pattern ZONED_TIMES = Pattern.compile("java\\.time\\.(Offset|Zoned)(Date)?Time");
 
@@ -84,7 +95,7 @@ final class EventSize {
 
     private EventSize() {}
 
-    /** Returns the most bytes that the event can keep alive; empty if it may be large. */
+    /** Returns the estimated bytes that the event keeps alive; empty if it may be large. */
     static OptionalInt ifSmall(Object event) {
         EventSize walk = new EventSize();
         walk.follow(event);
@@ -124,7 +135,7 @@ final class EventSize {
     }
 
     private static Measure measureOf(Class<?> type) {
-        if (Enum.class.isAssignableFrom(type)) {
+        if (Enum.class.isAssignableFrom(type) || type == Currency.class) {
             // Its class keeps it alive anyway.
             return fixed(0);
         }
@@ -160,6 +171,9 @@ final class EventSize {
         } else if (type == String.class) {
             return (text, walk) ->
                     walk.bytes += WRAPPED_ARRAY_BYTES + (long) ((String) text).length() * Character.BYTES;
+        } else if (type == URI.class || type == Locale.class) {
+            return (parsed, walk) -> walk.bytes +=
+                    PARSED_TEXT_BYTES + (long) parsed.toString().length() * Character.BYTES * COPIES_OF_PARSED_TEXT;
         } else if (type == BigInteger.class) {
             return (number, walk) ->
                     walk.bytes += WRAPPED_ARRAY_BYTES + FIELD_BYTES + ((BigInteger) number).bitLength() / Byte.SIZE;
@@ -174,6 +188,14 @@ final class EventSize {
             return (list, walk) -> walk.addList((List<?>) list);
         } else if (SETS_AND_MAPS.matcher(name).matches()) {
             return (container, walk) -> walk.addSetOrMap(container);
+        } else if (type == TreeMap.class || type == TreeSet.class) {
+            return (container, walk) -> {
+                walk.follow(
+                        container instanceof TreeMap<?, ?> map
+                                ? map.comparator()
+                                : ((TreeSet<?>) container).comparator());
+                walk.addSetOrMap(container);
+            };
         }
         return UNKNOWN;
     }

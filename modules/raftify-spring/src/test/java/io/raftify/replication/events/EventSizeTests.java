@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.ref.SoftReference;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Currency;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -56,6 +61,11 @@ class EventSizeTests {
                         Instant.EPOCH,
                         Instant.EPOCH.atZone(ZoneOffset.UTC),
                         new BigDecimal("19.99"),
+                        Currency.getInstance("EUR"),
+                        Locale.GERMANY,
+                        URI.create("https://example.com/orders/17"),
+                        new TreeMap<>(Map.of("a", 1, "b", 2)),
+                        new TreeSet<>(Set.of("a", "b")),
                         Optional.of("note"),
                         new byte[900],
                         new String[] {"a", "b"},
@@ -76,6 +86,9 @@ class EventSizeTests {
                         new String[] {DOCUMENT},
                         BigInteger.ONE.shiftLeft(8 * 1024),
                         new BigDecimal(BigInteger.ONE.shiftLeft(8 * 1024)),
+                        URI.create("urn:" + DOCUMENT),
+                        new TreeMap<>(Map.of(1, DOCUMENT)),
+                        new TreeSet<>(Set.of(DOCUMENT)),
                         Optional.of(DOCUMENT),
                         List.of(DOCUMENT),
                         new ArrayList<>(Collections.nCopies(256, 1)),
