@@ -2,7 +2,7 @@ package io.raftify.benchmarks.deploy;
 
 import org.springframework.stereotype.Component;
 
-/** Four builds of one bean. Spring would register all of them if they were nested in their superclass. */
+/** Five builds of one bean. Spring would register all of them if they were nested in their superclass. */
 final class Builds {
 
     private Builds() {}
@@ -43,6 +43,16 @@ final class Builds {
         @Override
         protected int fee(int amount) {
             return amount > 50 ? 2 : 0;
+        }
+    }
+
+    /** Changes the same payments as {@link Edited}, for a row of its own. */
+    @Component("accounts")
+    static class Raised extends Payments {
+
+        @Override
+        protected int fee(int amount) {
+            return amount > 50 ? 3 : 0;
         }
     }
 }

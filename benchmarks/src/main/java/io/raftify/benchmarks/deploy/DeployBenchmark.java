@@ -22,23 +22,25 @@ public final class DeployBenchmark {
 
     private static final String USAGE = """
             benchmarks/run-deploy [options]
-              --rows A,B    any of throughput, queries, canary, busy, unchanged, changed (all)
+              --rows A,B    any of throughput, queries, canary, busy, unchanged, changed, busy-changed (all)
               --entries N   in the stored map (10000000)
               --rate N      commands per second during the rollouts of unchanged and changed (500)
               --callers N   concurrent callers on a member (64)
               --rounds N    measurements of each row (4)
-              --rollouts N  measurements of busy, unchanged and changed, which alternate between forward and back (as --rounds)
+              --rollouts N  measurements of the last four rows, which alternate between forward and back (as --rounds)
               --seconds N   length of a measurement, and of the pause after each replaced member (10)
               --warm-up N   seconds of unmeasured load on each cluster; each canary gets half of that (60)
               --jvm OPTION  for the members, after -Xmx256m; repeatable, and -D sets a property
               --work DIR    parent of the run's directory (benchmarks/target/deploy)
             The row busy deploys a build with the same results, under commands of 10 ms at 70% of the capacity.
+            The row busy-changed deploys a changed rule under that load.
             With --jvm -Dbenchmarks.snapshot-seconds=7, every snapshot takes that much longer.
             With BENCHMARKS_BASELINE set to a compiled checkout, every row also measures that.
             The rows canary and changed need a baseline of preview 5 or later.
             """;
 
-    private static final List<String> ROWS = List.of("throughput", "queries", "canary", "busy", "unchanged", "changed");
+    private static final List<String> ROWS =
+            List.of("throughput", "queries", "canary", "busy", "unchanged", "changed", "busy-changed");
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -151,6 +153,9 @@ public final class DeployBenchmark {
             }
             if (rows.contains("changed")) {
                 rollouts("Changed rule", new Builds.Edited(), rate, Cost.CHEAP);
+            }
+            if (rows.contains("busy-changed")) {
+                rollouts("Changed rule at 70% of the capacity", new Builds.Raised(), BUSY_RATE, Cost.COSTLY);
             }
         } finally {
             for (BeanCluster cluster : clusters) {

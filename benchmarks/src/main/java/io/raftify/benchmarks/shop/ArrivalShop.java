@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** The shop on three members with the default settings. Each member's process places a third of the orders. */
+/** The shop on three members with the default settings. The members' processes place the orders. */
 final class ArrivalShop implements AutoCloseable {
 
     private static final int MEMBERS = 3;
@@ -65,7 +65,7 @@ final class ArrivalShop implements AutoCloseable {
         }
     }
 
-    /** Begins when the members have applied all earlier orders. */
+    /** Begins when the members have applied all earlier orders. Each member places a third of the new ones. */
     ArrivalCounts offer(int perSecond) throws Exception {
         awaitApplied();
         RandomOrders source = orders;
@@ -81,6 +81,27 @@ final class ArrivalShop implements AutoCloseable {
         ArrivalCounts counts = shares.stream().reduce(ArrivalCounts::plus).orElseThrow();
         audit = audit.plus(counts);
         return counts;
+    }
+
+    Measurement paceOnLeader(int perSecond, Duration time) throws Exception {
+        return pace(cluster.leader(), perSecond, time);
+    }
+
+    Measurement paceOnFollower(int perSecond, Duration time) throws Exception {
+        return pace(cluster.follower(), perSecond, time);
+    }
+
+    /** All orders arrive on one member, whose callers wait for their answers. */
+    private Measurement pace(HostProcess member, int perSecond, Duration time) {
+        RandomOrders source = orders;
+        int callers = settings.callers();
+        Measurement calls = member.call(host -> {
+            ShopClient client = new BeanClient(host);
+            host.startPacedCallers(callers, perSecond, () -> client.call(Job.PLACE, source));
+            return host.stopCallersAfter(time);
+        });
+        audit = audit.plus(Job.PLACE, calls);
+        return calls;
     }
 
     private static CompletableFuture<Shop.Receipt> place(Shop shop, RandomOrders source) {

@@ -85,6 +85,16 @@ final class PostgresShop implements ShopSystem {
         return runWith(pools.ofSize(poolSize(job)), job, time);
     }
 
+    /** The calls arrive at a fixed rate. */
+    Measurement pace(Job job, int perSecond, Duration time) throws Exception {
+        servers.requireRunning();
+        ShopClient shop = new JdbcClient(pools.ofSize(poolSize(job)));
+        Measurement result = Callers.paced(settings.callers(), perSecond, () -> shop.call(job, orders))
+                .stopAfter(time);
+        audit = audit.plus(job, result);
+        return result;
+    }
+
     private Measurement runWith(JdbcPool pool, Job job, Duration time) throws Exception {
         servers.requireRunning();
         ShopClient shop = new JdbcClient(pool);

@@ -87,11 +87,15 @@ public final class ShopBenchmark {
             System.out.print(USAGE);
             return;
         }
-        // Not forcibly, because a killed PostgreSQL leaves its shared memory behind.
+        stopChildrenAtExit();
+        parse(new ArrayList<>(List.of(arguments))).run();
+    }
+
+    /** Not forcibly, because a killed PostgreSQL leaves its shared memory behind. */
+    static void stopChildrenAtExit() {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
-        parse(new ArrayList<>(List.of(arguments))).run();
     }
 
     private static List<String> words(String line) {
