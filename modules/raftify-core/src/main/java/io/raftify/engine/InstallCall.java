@@ -20,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstallCall implements MemberTransport.Callback {
 
+    /** The reason with which a member refuses the request while it loads a snapshot. Earlier releases send it too. */
+    static final String LOADING = "this member is loading a snapshot";
+
     private static final long PAUSE_MILLIS = 200;
 
-    /** The peer repeats its own request for a part of the snapshot for about as long. */
+    /** The peer repeats its own request for a part of the snapshot for about 2 s. */
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final BiConsumer<Duration, MemberTransport.Callback> transport;
@@ -52,12 +55,14 @@ final class InstallCall implements MemberTransport.Callback {
     public void complete(@Nullable ByteString answer, @Nullable CallFailure failure) {
         long now = System.nanoTime();
         CallFailure.Kind kind = failure == null ? null : failure.kind();
-        boolean mayLoad = reachedAt != null && (kind == CallFailure.Kind.REFUSED || isBusy(answer));
+        boolean loads = failure != null && failure.message().contains(LOADING);
+        boolean mayLoad = reachedAt != null && (loads || isBusy(answer));
         if (kind == CallFailure.Kind.UNKNOWN || mayLoad) {
             reachedAt = now;
         }
         Long reached = reachedAt;
-        boolean mayReconnect = kind == CallFailure.Kind.NOT_SENT && reached != null && now - reached < RECONNECT_NANOS;
+        boolean notTaken = kind == CallFailure.Kind.NOT_SENT || kind == CallFailure.Kind.REFUSED;
+        boolean mayReconnect = notTaken && reached != null && now - reached < RECONNECT_NANOS;
         boolean mayContinue = kind == CallFailure.Kind.UNKNOWN || mayLoad || mayReconnect;
         if (mayContinue && now - deadline < 0 && isTermCurrent.getAsBoolean()) {
             CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)

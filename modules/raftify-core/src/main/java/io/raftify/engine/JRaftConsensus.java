@@ -540,7 +540,7 @@ final class JRaftConsensus implements Consensus {
             responder.refuse("this member is still applying earlier entries");
         } else if (kind == MessageKind.INSTALL_SNAPSHOT.number() && stateMachine.isLoading()) {
             // The engine would throw at a repeated request, and the leader repeats it with every heartbeat.
-            responder.refuse("this member is loading a snapshot");
+            responder.refuse(InstallCall.LOADING);
         } else {
             inbound.receive(peer, kind, payload, responder);
         }

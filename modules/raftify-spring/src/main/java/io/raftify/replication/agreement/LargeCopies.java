@@ -11,11 +11,15 @@ final class LargeCopies {
     /** After this many in a row, no later copy is expected to be small. That is so if the type of a key has changed. */
     private static final int HOPELESS = 3;
 
+    /** A switch needs a small copy for its rehearsal and another for its pause. So fewer than this do not interrupt a row of large ones. */
+    private static final int CONVERGED = 3;
+
     /** Commands then pause for a large copy, if the last one was shorter than this. */
     private static final long LONGEST_PAUSE = 30_000;
 
     private boolean running;
     private int inARow;
+    private int smallInARow;
     private long lastDuration;
 
     void began() {
@@ -28,8 +32,13 @@ final class LargeCopies {
     }
 
     void count(Event.Copied copy) {
-        inARow = copy.large() ? Math.min(inARow + 1, HOPELESS) : 0;
-        lastDuration = copy.duration();
+        if (copy.large()) {
+            inARow = Math.min(inARow + 1, HOPELESS);
+            smallInARow = 0;
+            lastDuration = copy.duration();
+        } else if (++smallInARow == CONVERGED) {
+            inARow = 0;
+        }
     }
 
     /** Whether the member reports that it is not prepared, which cancels a rehearsal or a pause. */

@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * Tells the other members the digests of this one's state and compares them with theirs. A member that finds itself to be
  * the odd one stops serving, and says in which beans and fields it differs.
  *
- * <p>This is the vote of preview 4. It counts only while a member of an earlier release is in the cluster. Otherwise the
- * {@linkplain io.raftify.replication.agreement.Agreement rules} compare the states at marks in the log.
+ * <p>This is the vote of preview 4. It counts wherever the {@linkplain io.raftify.replication.agreement.Agreement rules} do not
+ * compare the states at marks in the log: beside a member of an earlier release, with a wrapped state machine, and in plain
+ * Spring without {@code HistoryGuard.start()}. Nothing else compares the states in those three cases.
  *
  * <p>Compares on a thread of its own: it is told of digests by threads of the member.
  */
