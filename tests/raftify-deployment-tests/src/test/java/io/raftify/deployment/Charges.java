@@ -97,6 +97,12 @@ final class Charges implements AutoCloseable {
         return attempts.get();
     }
 
+    /** Waits until the steady load has changed that much. */
+    void awaitChanges(int megabytes) {
+        int target = keys.get() + megabytes * ROWS_PER_MEGABYTE / STEADY_ROWS;
+        cluster.await(megabytes + " MB have changed", () -> keys.get() >= target);
+    }
+
     Duration longestCall() {
         return Duration.ofNanos(longestCall.get());
     }

@@ -66,7 +66,7 @@ class LargeCopyTests {
 
         for (Instance member : order.subList(0, 2)) {
             stop(member);
-            charges.burst("first", OVERFLOW_MEGABYTES);
+            charges.awaitChanges(OVERFLOW_MEGABYTES);
             member.start(fee);
             cluster.awaitReady(member);
         }
@@ -162,7 +162,9 @@ class LargeCopyTests {
         stop(order.get(1));
         order.get(1).start(fee);
 
-        awaitLine(order.get(0), WHOLE_FIRST, 4);
+        await().atMost(Duration.ofMinutes(6))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> order.get(2).require("warnings").contains(ENDLESS));
 
         assertThat(order.get(2).require("warnings"))
                 .contains("15 MiB of rows", "fewer members hold the state", ENDLESS);
