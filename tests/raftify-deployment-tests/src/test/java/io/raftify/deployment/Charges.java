@@ -64,7 +64,7 @@ final class Charges implements AutoCloseable {
         running = true;
         steady = CompletableFuture.runAsync(
                 () -> {
-                    for (long from = 0; running; from = (from + STEADY_ROWS) % (megabytes * ROWS_PER_MEGABYTE)) {
+                    for (long from = 0; running; from = (from + STEADY_ROWS) % ((long) megabytes * ROWS_PER_MEGABYTE)) {
                         long start = System.nanoTime();
                         int attempts = charge("first", from, STEADY_ROWS);
                         longestCall.accumulateAndGet(System.nanoTime() - start, Math::max);

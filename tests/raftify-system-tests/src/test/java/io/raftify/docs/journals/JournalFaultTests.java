@@ -181,6 +181,19 @@ class JournalFaultTests {
     }
 
     @Test
+    void backupFromBeforeTheFirstEntryAdoptsTheWholeHistory() throws Exception {
+        startCluster("cluster", 1);
+        byte[] backup = leader().backup();
+        transfer(1, 2, 100);
+        Books lost = awaitSent();
+
+        restoreCluster(backup);
+        leader().post("/adopt");
+
+        assertThat(books()).isEqualTo(lost);
+    }
+
+    @Test
     void newClusterContinuesAfterTheUsedPosition() {
         startCluster("old", 1);
         transfer(1, 2, 100);

@@ -43,9 +43,10 @@ class Recovery {
     }
 
     void adoptNewerEntries() {
-        for (List<Row> rows = nextRows(); rows.size() > 1; rows = nextRows()) {
-            List<Posting> newer = rows.stream().skip(1).map(Row::posting).toList();
-            ledger.adopt(rows.get(0).at(), rows.get(newer.size()).at(), newer, null);
+        for (List<Row> rows = nextRows(); !rows.isEmpty(); rows = nextRows()) {
+            List<Posting> newer = rows.stream().map(Row::posting).toList();
+            Position from = storedPositionOf(postings.lastNumber());
+            ledger.adopt(from, rows.get(rows.size() - 1).at(), newer, null);
         }
         Position stored = table.position();
         Position last = postings.lastPosition();
@@ -56,13 +57,20 @@ class Recovery {
 
     private List<Row> nextRows() {
         return jdbc.sql("""
-                SELECT * FROM history WHERE number BETWEEN :last AND coalesce(
+                SELECT * FROM history WHERE number > :last AND number <= coalesce(
                     (SELECT min(number) FROM history WHERE ends_command AND number > :last + 1000), :last + 1000)
                 ORDER BY number
                 """)
                 .param("last", postings.lastNumber())
                 .query(Row.class)
                 .list();
+    }
+
+    private Position storedPositionOf(long number) {
+        String sql = "SELECT * FROM history WHERE number = ?";
+        return number == 0
+                ? Position.START
+                : jdbc.sql(sql).param(number).query(Row.class).single().at();
     }
 
     void importIntoNewCluster() {

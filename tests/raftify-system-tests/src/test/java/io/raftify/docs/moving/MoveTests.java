@@ -82,9 +82,9 @@ class MoveTests {
         postgres.create();
         books = new Books(postgres.jdbc());
         books.create();
-        books.execute("CREATE ROLE writers");
+        books.execute("CREATE ROLE writers; CREATE ROLE newcomers");
         oldUrl = postgres.createUser("payments_old", "writers");
-        newUrl = postgres.createUser("payments_new", "writers");
+        newUrl = postgres.createUser("payments_new", "newcomers");
         grantAllTables();
         for (int i = 1; i <= MEMBERS; i++) {
             peers.add("--raftify.cluster.peers.n" + i + "=127.0.0.1:" + FreePorts.one());
@@ -115,8 +115,9 @@ class MoveTests {
         startOldVersion();
         try (Traffic traffic = new Traffic(instances, SEED)) {
             traffic.awaitMore();
-            books.execute(SQL.matcher(page).results().findFirst().orElseThrow().group(1));
-            grantAllTables();
+            String migration =
+                    SQL.matcher(page).results().findFirst().orElseThrow().group(1);
+            migration.lines().forEach(books::execute);
             goLive(traffic);
             audit(traffic);
         }

@@ -46,9 +46,9 @@ final class Traffic implements AutoCloseable {
 
     private void pay(Random random) {
         String reference = UUID.randomUUID().toString();
-        long payer = 1 + random.nextInt(ACCOUNTS);
-        long payee = 1 + random.nextInt(ACCOUNTS);
-        long cents = 1 + random.nextInt(50);
+        long payer = 1L + random.nextInt(ACCOUNTS);
+        long payee = 1L + random.nextInt(ACCOUNTS);
+        long cents = 1L + random.nextInt(50);
         boolean abandons = random.nextInt(10) == 0;
         Duration time = abandons ? ABANDONED_HOLD : LONG_HOLD;
         long id = call(random, service -> service.hold(reference, payer, cents, time));
