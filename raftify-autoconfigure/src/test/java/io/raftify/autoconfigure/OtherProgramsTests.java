@@ -153,7 +153,7 @@ class OtherProgramsTests {
 
     /** With round robin, one failing member of three gets every third attempt. The successes must return the tokens that it takes. */
     private void assertPythonKeepsItsRetries(String python) throws Exception {
-        write("raftify.json", snippet("json").replace("0.2s", "0.001s"));
+        write("raftify.json", snippet("json").replace("0.2s", "0.01s"));
         write("many.py", snippet("python") + """
                     for _ in range(400):
                         ask(beans.Call, CallRequest(name="inventory.add"))

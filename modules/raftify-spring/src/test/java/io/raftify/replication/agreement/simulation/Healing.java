@@ -147,15 +147,19 @@ final class Healing {
     boolean work(boolean withCommands, BooleanSupplier done) {
         int idleTimeouts = 0;
         int logAtTimeout = -1;
+        int sinceLargeCopy = 0;
         for (int round = 1; round <= MAX_ROUNDS; round++) {
             cluster.trace("A fair round.");
+            long largeCopies = cluster.times(Reached.LARGE_COPY);
             boolean progress =
                     cluster.round(Cluster.EVERYONE, withCommands ? CALLS[rounds % CALLS.length] : null, rounds);
             rounds++;
             if (done.getAsBoolean()) {
                 return true;
             }
-            if (!progress || round % TIMEOUT_ROUNDS == 0) {
+            // A large copy cancels a switch, which then needs its rounds again. Each member has only a few such copies.
+            sinceLargeCopy = cluster.times(Reached.LARGE_COPY) > largeCopies ? 1 : sinceLargeCopy + 1;
+            if (!progress || sinceLargeCopy % TIMEOUT_ROUNDS == 0) {
                 Violation.unless(
                         !healed || dropsData() || cluster.checker().wasDisturbed(),
                         "A healthy cluster waits for a timeout.");
@@ -164,7 +168,7 @@ final class Healing {
                 if (idleTimeouts == 4 && !progress) {
                     return false;
                 }
-                timeOut(idleTimeouts % 2 == 1 || round % (2 * TIMEOUT_ROUNDS) == 0);
+                timeOut(idleTimeouts % 2 == 1 || sinceLargeCopy % (2 * TIMEOUT_ROUNDS) == 0);
             }
         }
         throw new Violation("The cluster stays busy without getting anywhere.");

@@ -693,6 +693,7 @@ final class Member {
             copyIsLarge = largeCopiesLeft > 0;
             if (copyIsLarge) {
                 largeCopiesLeft--;
+                cluster.count(Reached.LARGE_COPY);
                 step(new Event.CopyIsLarge());
             }
             source.step(new Event.CopyRequested(name(), request.atLeast()));

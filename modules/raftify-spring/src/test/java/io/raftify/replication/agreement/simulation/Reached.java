@@ -21,6 +21,7 @@ enum Reached {
     STALE_REPORT,
     COPY,
     COPY_FAILED,
+    LARGE_COPY,
     COPY_REJECTED,
     RESUMED_WITHOUT_COPY,
     FORWARDING,
