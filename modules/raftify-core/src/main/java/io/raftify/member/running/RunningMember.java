@@ -627,6 +627,9 @@ public final class RunningMember implements Replica, PeerRules {
 
     @Override
     public long stoppedAt() {
+        // The snapshot's index can be that of an entry which the engine does not deliver. The referee must see it
+        // first.
+        standbyHost.betweenEntries(() -> {});
         return applier.positionOfSnapshot();
     }
 
