@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,17 +20,31 @@ class MissedRowsTests {
 
     @Test
     void buildWithTheSameResultsBecomesReady() throws IOException {
-        returnWith(Edit.REFACTORING);
+        returnWith(Edit.REFACTORING, "stopped", MissedRowsTests::stop);
     }
 
     @Test
     void buildThatChangesResultsBecomesReady() throws IOException {
-        returnWith(Edit.RESULT);
+        returnWith(Edit.RESULT, "stopped", MissedRowsTests::stop);
     }
 
-    private static void returnWith(Edit edit) throws IOException {
+    /** No transfer paces this member, so it passes over the whole log before it applies an entry. */
+    @Test
+    void memberThatHasStoredTheCommandsBecomesReady() throws IOException {
+        returnWith(Edit.REFACTORING, "in-query", member -> member.require("begin-query"));
+    }
+
+    private static void stop(Instance member) {
+        member.drainAndTerminate();
+        member.process.awaitExit();
+    }
+
+    private static void returnWith(Edit edit, String name, Consumer<Instance> holdUp) throws IOException {
         try (LedgerCluster cluster = new LedgerCluster(
-                "missed-rows-" + edit, "ledger.history=true", "ledger.history-padding=" + ROW_BYTES)) {
+                "missed-rows-" + name + "-" + edit,
+                "ledger.history=true",
+                "ledger.bulk=true",
+                "ledger.history-padding=" + ROW_BYTES)) {
             Build next = Build.compile(Set.of(edit), cluster.work);
             cluster.start(Build.compile(Set.of(), cluster.work));
             cluster.members.forEach(member -> member.require("work false"));
@@ -39,13 +54,13 @@ class MissedRowsTests {
                     .findFirst()
                     .orElseThrow();
             leader.require("history " + COMMANDS_PER_REQUEST);
-            returning.drainAndTerminate();
-            returning.process.awaitExit();
+            holdUp.accept(returning);
             for (int written = 0; written < COMMANDS; written += COMMANDS_PER_REQUEST) {
                 leader.require("history " + COMMANDS_PER_REQUEST);
             }
             cluster.log(returning + " has missed " + COMMANDS + " commands");
 
+            returning.process.close();
             returning.start(next);
 
             cluster.await(
