@@ -4,7 +4,7 @@
  * <p>Entry points: {@code ValueChecks} compares a value with its copy, and rejects it unless a {@code Waiver} is active;
  * {@code InexactValues} reports accepted losses; {@code ValueChecksum} compares values between JVMs; {@code ConvertedValues} runs converters.
  *
- * <p>A comparison returns {@code Losses}, which have a {@code LossReason}.
+ * <p>A comparison returns {@code Losses}, which have a {@code LossReason}. A serialized value has {@code ConstantTags}, which a copy must keep.
  */
 @NullMarked
 package io.raftify.replication.encoding.exact;
