@@ -117,7 +117,8 @@ networkPolicy:
 
 # The rest applies to members and clients.
 
-# How long a pod may take to start. That includes restoring a backup and building indexes.
+# How long a pod may take to start. That includes restoring a backup, rewriting stored maps and building indexes.
+# After a change of a stored map's value type, the default covers about 10 million rows of 300 bytes, at a cautious 18,000 rows a second.
 startupSeconds: 600
 # How long the liveness probe may fail before a pod restarts. Under overload, the probe waits behind the requests.
 # 30 gives Kubernetes' own default of three failed probes.
