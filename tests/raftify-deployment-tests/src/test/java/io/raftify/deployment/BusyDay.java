@@ -45,16 +45,20 @@ record BusyDay(BusyCluster busy, Charges charges) {
         busy.verifyNoOutage();
         busy.catchUp();
         new Rollout(busy.cluster, busy.traffic).deploy(next, busy.cluster.members, (step, moment, replaced) -> {
-            if (moment == Rollout.Moment.STOPPING && plan.overflowsAt(step)) {
-                overflowDifferenceOf(replaced);
+            if (plan.edit() == Edit.FEE && step == 0 && moment == Rollout.Moment.READY) {
+                overflowDifferenceOf(busy.arrivals.probes.get(step));
             }
         });
         injectAll(faults.subList(plan.rolloutAfter(), faults.size()));
     }
 
-    private void overflowDifferenceOf(Instance absent) {
-        absent.process.awaitExit();
+    /** A query keeps the standby from copying meanwhile. A member that was away would receive the leader's snapshot instead. */
+    private void overflowDifferenceOf(Probe standby) {
+        standby.slowed = true;
+        standby.member.require("begin-query");
         charges.burst("first", OVERFLOW_MEGABYTES);
+        standby.member.require("end-query");
+        standby.slowed = false;
     }
 
     private void injectAll(List<Fault> faults) {

@@ -64,6 +64,12 @@ class BusyDayTests {
             charges.finishAndVerify();
 
             busy.verifyNoOutage();
+            if (plan.edit() == Edit.FEE) {
+                assertThat(busy.cluster.members.get(0).process.log())
+                        .content()
+                        .as("the log of the member whose difference has overflowed")
+                        .contains("Copied another");
+            }
             assertThat(audit.periods(Edit.FEE))
                     .as("whether the fee applied")
                     .isEqualTo(plan.edit() == Edit.FEE ? List.of(false, true) : List.of(false));

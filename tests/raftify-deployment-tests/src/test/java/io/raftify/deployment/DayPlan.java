@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a seed does on a busy day. Every plan has each kind of fault, and one rollout. Of two consecutive seeds, one changes a result.
+ * What a seed does on a busy day. Every plan has each kind of fault, and one rollout. Of two consecutive seeds, one changes a result,
+ * and its rollout overflows a difference.
  *
  * @param history the number of commands before the day begins, which a member replays after a kill
  * @param edit what the rollout deploys
  * @param rolloutAfter the number of faults before the rollout
- * @param overflowStep the step of a rollout with a changed result in which more rows change than a difference holds
  */
-record DayPlan(int history, List<Fault> faults, Edit edit, int rolloutAfter, int overflowStep) {
+record DayPlan(int history, List<Fault> faults, Edit edit, int rolloutAfter) {
 
     private static final List<Integer> HISTORIES = List.of(6_000, 25_000, 60_000);
     private static final int FURTHER_FAULTS = 2;
@@ -69,12 +69,7 @@ record DayPlan(int history, List<Fault> faults, Edit edit, int rolloutAfter, int
                 HISTORIES.get(Math.floorMod(seed, HISTORIES.size())),
                 faults,
                 seed % 2 == 0 ? Edit.FEE : Edit.REFACTORING,
-                beforeRollout + 1,
-                random.nextInt(Rollout.SWITCH + 1));
-    }
-
-    boolean overflowsAt(int step) {
-        return edit == Edit.FEE && step == overflowStep;
+                beforeRollout + 1);
     }
 
     private static Fault draw(Kind kind, Random random) {
