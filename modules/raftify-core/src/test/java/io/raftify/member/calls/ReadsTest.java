@@ -352,6 +352,8 @@ class ReadsTest {
             throws Exception {
         TestCluster.Member follower = cluster.follower();
         ReadBound lately = new ReadBound(Duration.ofMillis(900), -1);
+        // A bounded read alone could be answered from an earlier test's round, whose 900 ms are almost over.
+        follower.node.readIndex(TestCluster.DEADLINE).get(30, TimeUnit.SECONDS);
         follower.node.boundedReadIndex(lately, TestCluster.DEADLINE).get(30, TimeUnit.SECONDS);
         cluster.cut(follower.name);
         assertThat(follower.node.boundedReadIndex(lately, TestCluster.DEADLINE))
@@ -381,6 +383,7 @@ class ReadsTest {
     void bounded_reads_that_come_often_wait_for_nothing_and_cost_few_questions() throws Exception {
         TestCluster.Member follower = cluster.follower();
         ReadBound bound = new ReadBound(Duration.ofSeconds(3), -1);
+        follower.node.readIndex(TestCluster.DEADLINE).get(30, TimeUnit.SECONDS);
         follower.node.boundedReadIndex(bound, TestCluster.DEADLINE).get(30, TimeUnit.SECONDS);
         long before = follower.transport().calls(MemberCall.READ);
         Stream.generate(() -> follower.node.boundedReadIndex(bound, TestCluster.DEADLINE))
