@@ -2,6 +2,7 @@ package io.raftify.engine;
 
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.entity.LogId;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,10 @@ final class CommitNotices {
     /** These slots stay free for changes of the leader and for {@link SnapshotRequests}. */
     private static final int SPARE_SLOTS = 2_048;
 
+    private static final Method HAS_CAPACITY =
+            EngineInternals.method(FSMCaller.class, "hasAvailableCapacity", int.class);
+    private static final Method ON_COMMITTED = EngineInternals.method(FSMCaller.class, "onCommitted", long.class);
+
     private @Nullable FSMCaller queue;
     private long committed;
     private long passed;
@@ -31,15 +36,15 @@ final class CommitNotices {
     synchronized FSMCaller before(FSMCaller applyQueue) {
         queue = applyQueue;
         return (FSMCaller) Proxy.newProxyInstance(
-                FSMCaller.class.getClassLoader(),
-                new Class<?>[] {FSMCaller.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
-                    case "hasAvailableCapacity" -> true;
-                    case "onCommitted" -> {
-                        committed((Long) arguments[0]);
-                        yield true;
+                FSMCaller.class.getClassLoader(), new Class<?>[] {FSMCaller.class}, (proxy, method, arguments) -> {
+                    if (method.equals(HAS_CAPACITY)) {
+                        return true;
                     }
-                    default -> EngineInternals.forward(applyQueue, method, arguments);
+                    if (method.equals(ON_COMMITTED)) {
+                        committed((Long) arguments[0]);
+                        return true;
+                    }
+                    return EngineInternals.forward(applyQueue, method, arguments);
                 });
     }
 

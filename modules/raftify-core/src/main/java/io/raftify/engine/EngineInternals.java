@@ -108,6 +108,15 @@ final class EngineInternals {
         }
     }
 
+    /** Finds a method that a proxy redirects. If the engine has renamed it, this fails, where the proxy would silently forward its calls. */
+    static Method method(Class<?> owner, String name, Class<?>... parameters) {
+        try {
+            return owner.getMethod(name, parameters);
+        } catch (NoSuchMethodException anotherEngine) {
+            throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
+        }
+    }
+
     /** For a proxy of one of the engine's objects. */
     static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
         try {

@@ -7,12 +7,19 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogManager;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Redirects three calls of the engine's snapshot executor, which has no extension point for them. */
 record SnapshotHooks(SnapshotRequests requests, RetainedLog retained, SnapshotPosition position) {
+
+    private static final Method ON_SNAPSHOT_SAVE =
+            EngineInternals.method(FSMCaller.class, "onSnapshotSave", SaveSnapshotClosure.class);
+    private static final Method SET_SNAPSHOT =
+            EngineInternals.method(LogManager.class, "setSnapshot", SnapshotMeta.class);
+    private static final Method CLEAR_BUFFERED_LOGS = EngineInternals.method(LogManager.class, "clearBufferedLogs");
 
     SnapshotHooks() {
         this(new RetainedLog());
@@ -32,18 +39,19 @@ record SnapshotHooks(SnapshotRequests requests, RetainedLog retained, SnapshotPo
                     executor,
                     "fsmCaller",
                     FSMCaller.class,
-                    caller -> (proxy, method, arguments) -> method.getName().equals("onSnapshotSave")
+                    caller -> (proxy, method, arguments) -> method.equals(ON_SNAPSHOT_SAVE)
                             ? requests.submit(caller, position.correcting((SaveSnapshotClosure) arguments[0]))
                             : EngineInternals.forward(caller, method, arguments));
             wrap(executor, "logManager", LogManager.class, log -> (proxy, method, arguments) -> {
-                switch (method.getName()) {
-                    case "setSnapshot" -> retained.setSnapshot(log, (SnapshotMeta) arguments[0]);
-                    case "clearBufferedLogs" -> retained.compact(log, appliedIndex.getAsLong());
-                    default -> {
-                        return EngineInternals.forward(log, method, arguments);
-                    }
+                if (method.equals(SET_SNAPSHOT)) {
+                    retained.setSnapshot(log, (SnapshotMeta) arguments[0]);
+                    return null;
                 }
-                return null;
+                if (method.equals(CLEAR_BUFFERED_LOGS)) {
+                    retained.compact(log, appliedIndex.getAsLong());
+                    return null;
+                }
+                return EngineInternals.forward(log, method, arguments);
             });
         } catch (ReflectiveOperationException anotherEngine) {
             throw new LinkageError("This is not the engine that raftify was built with", anotherEngine);
