@@ -1,7 +1,7 @@
 package io.raftify.replication.encoding.format;
 
+import io.raftify.replication.encoding.format.DirectForm.UnusualException;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,140 +11,78 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CborScalars {
 
-    // Major types of RFC 8949.
-    private static final int UNSIGNED = 0;
-    private static final int NEGATIVE = 1;
-    private static final int TEXT = 3;
-    private static final int ARRAY = 4;
+    /** The initial byte, and an {@code int}. */
+    private static final int MAX_WRITTEN_BYTES = 1 + Integer.BYTES;
 
-    private static final byte FALSE = (byte) 0xf4;
-    private static final byte TRUE = (byte) 0xf5;
-
-    /** Smaller arguments are part of the initial byte; 24 to 27 announce 1, 2, 4 or 8 more bytes. */
-    private static final int INLINE = 24;
-
-    private final byte[] bytes;
-    private int position;
-
-    private CborScalars(byte[] bytes) {
-        this.bytes = bytes;
-    }
+    private CborScalars() {}
 
     /** Arguments that are all {@code int}, {@code long}, {@code boolean} or ASCII text. */
     public static Object @Nullable [] readArray(List<Type> types, byte[] bytes) {
-        CborScalars input = new CborScalars(bytes);
-        if (input.argument(ARRAY) != types.size()) {
-            return null;
-        }
-        Object[] values = new Object[types.size()];
-        for (int i = 0; i < values.length; i++) {
-            Object value = input.next(types.get(i));
-            if (value == null) {
+        for (int i = 0; i < types.size(); i++) {
+            if (formOf(types.get(i)) == null) {
                 return null;
             }
-            values[i] = value;
         }
-        return input.position == bytes.length ? values : null;
+        DirectInput in = new DirectInput(bytes);
+        try {
+            DirectForm.expect(in.length(DirectForm.ARRAY) == types.size());
+            Object[] values = new Object[types.size()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = read(DirectForm.present(formOf(types.get(i))), in);
+            }
+            return in.remaining() == 0 ? values : null;
+        } catch (UnusualException leftToJackson) {
+            return null;
+        }
     }
 
     /** One {@code int}, {@code long}, {@code boolean} or ASCII text. */
     public static @Nullable Object read(Type type, byte[] bytes) {
-        CborScalars input = new CborScalars(bytes);
-        Object value = input.next(type);
-        return input.position == bytes.length ? value : null;
+        DirectScalar form = formOf(type);
+        if (form == null) {
+            return null;
+        }
+        DirectInput in = new DirectInput(bytes);
+        try {
+            Object value = read(form, in);
+            return in.remaining() == 0 ? value : null;
+        } catch (UnusualException leftToJackson) {
+            return null;
+        }
+    }
+
+    private static Object read(DirectScalar form, DirectInput in) throws UnusualException {
+        return form == DirectScalar.STRING ? in.asciiText() : form.read(in);
     }
 
     /** A {@code boolean}, or an {@code int} or {@code long} in the range of an {@code int}. */
     public static byte @Nullable [] write(Type type, @Nullable Object value) {
-        if (value instanceof Boolean flag && isBoolean(type)) {
-            return new byte[] {flag ? TRUE : FALSE};
-        }
-        if (value instanceof Integer number && isInt(type)) {
-            return write(number);
-        }
-        return value instanceof Long number && isLong(type) && number == number.intValue()
-                ? write(number.intValue())
-                : null;
-    }
-
-    private static byte[] write(int number) {
-        int major = (number < 0 ? NEGATIVE : UNSIGNED) << 5;
-        int argument = number < 0 ? ~number : number;
-        if (argument < INLINE) {
-            return new byte[] {(byte) (major | argument)};
-        }
-        int size = argument <= 0xff ? 1 : argument <= 0xffff ? 2 : 4;
-        byte[] written = new byte[1 + size];
-        written[0] = (byte) (major | (INLINE + Integer.numberOfTrailingZeros(size)));
-        for (int i = size; i > 0; i--, argument >>>= Byte.SIZE) {
-            written[i] = (byte) argument;
-        }
-        return written;
-    }
-
-    private @Nullable Object next(Type type) {
-        if (position == bytes.length) {
+        DirectScalar form = formOf(type);
+        if (form == null || form == DirectScalar.STRING || value == null) {
             return null;
         }
-        if (type == String.class) {
-            return text();
-        }
-        if (isBoolean(type)) {
-            byte flag = bytes[position++];
-            return (flag == TRUE || flag == FALSE) ? Boolean.valueOf(flag == TRUE) : null;
-        }
-        boolean negative = (bytes[position] & 0xff) >> 5 == NEGATIVE;
-        long argument = argument(negative ? NEGATIVE : UNSIGNED);
-        long number = negative ? ~argument : argument;
-        if (argument >= 0 && isLong(type)) {
-            return number;
-        }
-        return argument >= 0 && isInt(type) && number == (int) number ? Integer.valueOf((int) number) : null;
-    }
-
-    private @Nullable String text() {
-        long length = argument(TEXT);
-        if (length < 0 || length > bytes.length - position) {
+        if (value instanceof Long number && number != number.intValue()) {
             return null;
         }
-        int start = position;
-        for (int end = start + (int) length; position < end; position++) {
-            if (bytes[position] < 0) {
-                return null;
-            }
+        DirectOutput out = new DirectOutput(MAX_WRITTEN_BYTES);
+        try {
+            form.write(value, out);
+            return out.toByteArray();
+        } catch (UnusualException leftToJackson) {
+            return null;
         }
-        return new String(bytes, start, position - start, StandardCharsets.US_ASCII);
     }
 
-    /** The number or length of the next item; negative if the item has another type, is truncated, or is too large. */
-    private long argument(int major) {
-        if (position == bytes.length || (bytes[position] & 0xff) >> 5 != major) {
-            return -1;
+    private static @Nullable DirectScalar formOf(Type type) {
+        if (type == int.class || type == Integer.class) {
+            return DirectScalar.INT;
         }
-        int initial = bytes[position++] & 0x1f;
-        if (initial < INLINE) {
-            return initial;
+        if (type == long.class || type == Long.class) {
+            return DirectScalar.LONG;
         }
-        int size = 1 << (initial - INLINE);
-        if (size > Long.BYTES || size > bytes.length - position) {
-            return -1;
+        if (type == boolean.class || type == Boolean.class) {
+            return DirectScalar.BOOLEAN;
         }
-        long argument = 0;
-        for (int i = 0; i < size; i++) {
-            argument = (argument << Byte.SIZE) | (bytes[position++] & 0xff);
-        }
-        return argument;
-    }
-
-    private static boolean isBoolean(Type type) {
-        return type == boolean.class || type == Boolean.class;
-    }
-
-    private static boolean isInt(Type type) {
-        return type == int.class || type == Integer.class;
-    }
-
-    private static boolean isLong(Type type) {
-        return type == long.class || type == Long.class;
+        return type == String.class ? DirectScalar.STRING : null;
     }
 }

@@ -16,8 +16,19 @@ final class DirectOutput {
     /** Jackson's buffer needs less heap for a large value, because it grows in segments. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private byte[] bytes = new byte[256];
+    private static final int USUAL_BYTES = 256;
+
+    private byte[] bytes;
     private int length;
+
+    DirectOutput() {
+        this(USUAL_BYTES);
+    }
+
+    /** The buffer grows beyond the expected size if necessary. */
+    DirectOutput(int expectedBytes) {
+        this.bytes = new byte[expectedBytes];
+    }
 
     void nullable(DirectForm form, @Nullable Object value) throws UnusualException {
         if (value == null) {
