@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 
-/** What the guide and queries.md say about find, change and save. */
+/** What the guide says about find, change and save. */
 @Tag("extended")
 @ReplicatedBeanTest(LostUpdatesTests.Rooms.class)
 class LostUpdatesTests {
