@@ -127,9 +127,14 @@
     <profile>
       <!-- Writes the Javadoc of the supported types to target/api in the root, from where MkDocs copies it into the site. -->
       <id>api</id>
+      <!-- Supported types import these optional libraries. -->
       <dependencies>
         <dependency>
-          <!-- A supported type imports this optional library. -->
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-jdbc</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.springframework.security</groupId>
           <artifactId>spring-security-core</artifactId>
           <scope>test</scope>
