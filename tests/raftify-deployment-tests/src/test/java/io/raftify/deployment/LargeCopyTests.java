@@ -25,6 +25,9 @@ class LargeCopyTests {
     private static final long LINK_BYTES_PER_SECOND = 3_000_000;
     private static final int OVERFLOW_MEGABYTES = 20;
 
+    /** While that many megabytes of rows change, about 8 MB of long keys change too. A member's list of changes holds 4 MB. */
+    private static final int LIST_OVERFLOW_MEGABYTES = 10;
+
     private static final String WHOLE_FIRST = "entries of the StoredMap 'wallets.first' from a peer";
     private static final String WHOLE_SECOND = "entries of the StoredMap 'wallets.second' from a peer";
     private static final String INDEXED = "Built the index ByCents of the StoredMap 'wallets.first'";
@@ -159,8 +162,7 @@ class LargeCopyTests {
         String deciding = order.get(2).require("deciding");
         cluster.limitLinks(LINK_BYTES_PER_SECOND / 5);
         replace(order.get(0), fee);
-        stop(order.get(1));
-        order.get(1).start(fee);
+        restartAfterTheListOfChangesOverflows(order.get(1), fee);
 
         await().atMost(Duration.ofMinutes(6))
                 .pollInterval(Duration.ofSeconds(1))
@@ -183,8 +185,7 @@ class LargeCopyTests {
         Build fee = compile(Edit.FEE);
 
         replace(order.get(0), fee);
-        stop(order.get(1));
-        order.get(1).start(fee);
+        restartAfterTheListOfChangesOverflows(order.get(1), fee);
         finish(fee);
 
         assertThat(count(order.get(1), WHOLE_FIRST)).isGreaterThan(3);
@@ -225,6 +226,12 @@ class LargeCopyTests {
         stop(member);
         member.start(build);
         cluster.awaitReady(member);
+    }
+
+    private void restartAfterTheListOfChangesOverflows(Instance member, Build build) {
+        stop(member);
+        charges.awaitChanges(LIST_OVERFLOW_MEGABYTES);
+        member.start(build);
     }
 
     /** Waits for the switch, replaces the last member, and compares all three. */
