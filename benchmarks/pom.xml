@@ -31,6 +31,11 @@
       <artifactId>raftify-lmdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftify</groupId>
+      <artifactId>raftify-core</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>

@@ -1,5 +1,7 @@
 package io.raftify.replication;
 
+import io.raftify.internal.FormatFeature;
+import io.raftify.testnode.LoneNode;
 import io.raftify.node.CallKey;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
@@ -17,22 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Applies what is proposed at once, on the caller's thread: leaves only what stands before and behind a member. */
-final class ImmediateNode implements RaftNode {
+final class ImmediateNode extends LoneNode {
 
     private final StateMachine stateMachine;
-    private final int formatLevel;
+    
     private long index;
     private byte @Nullable [] answer;
     private byte[] lastAnswer = new byte[0];
     private List<byte[]> recorded = new ArrayList<>();
 
     ImmediateNode(StateMachine stateMachine) {
-        this(stateMachine, 1);
-    }
-
-    ImmediateNode(StateMachine stateMachine, int formatLevel) {
+        
         this.stateMachine = stateMachine;
-        this.formatLevel = formatLevel;
+        stateMachine.useFormatLevel(formatLevel());
     }
 
     /** What these calls propose is returned instead of being applied; they are answered with what an equal one came to. */
@@ -86,8 +85,13 @@ final class ImmediateNode implements RaftNode {
     }
 
     @Override
-    public int formatLevel() {
-        return formatLevel;
+public StateMachine stateMachine() {
+return stateMachine;
+}
+
+@Override
+public int formatLevel() {
+        return FormatFeature.highestLevel();
     }
 
     @Override
@@ -127,30 +131,15 @@ final class ImmediateNode implements RaftNode {
     @Override
     public void addListener(RaftNodeListener listener) {}
 
-    @Override
-    public boolean handOverLeadership(Duration timeout) {
-        return false;
-    }
 
-    @Override
-    public List<CommittedCommand> commands(long from, int entries) {
-        return List.of();
-    }
 
-    @Override
-    public CompletableFuture<Void> recover() {
-        throw new UnsupportedOperationException("it is alone");
-    }
 
-    @Override
-    public void backUp(OutputStream out) {
-        throw new UnsupportedOperationException("it is alone");
-    }
 
-    @Override
-    public CompletableFuture<Void> change(ClusterChange change, Duration timeout) {
-        throw new UnsupportedOperationException("it is alone");
-    }
+
+
+
+
+
 
     @Override
     public CompletableFuture<Long> snapshot() {

@@ -48,7 +48,7 @@ final class ImmediateShop implements AutoCloseable {
         node = context.getBean(ImmediateNode.class);
         ReplicatedStateMachine stateMachine = context.getBean(ReplicatedStateMachine.class);
         stateMachine.attach(tables.current());
-        stateMachine.useFormatLevel(node.formatLevel());
+        
         context.getBeanProvider(Shop.class).ifAvailable(shop -> shop.open(0, ORDERS.size()));
     }
 
@@ -107,7 +107,7 @@ final class ImmediateShop implements AutoCloseable {
 
         @Bean
         ImmediateNode node(ReplicatedStateMachine stateMachine) {
-            return new ImmediateNode(stateMachine, FormatFeature.highestLevel());
+            return new ImmediateNode(stateMachine);
         }
     }
 }

@@ -79,6 +79,8 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
                 "Set 'raftify.transport.ssl.bundle' to an SSL bundle with this member's"
                         + " certificate, or, in a network where everybody may read and write the state,"
                         + " 'raftify.transport.allow-insecure' to true.";
+            case "raftify.format.max-level" ->
+                "Check your commands for the changes of level 4, and then set 'raftify.format.max-level' to 4 on every member.";
             default -> "Change '" + PROPERTIES.getOrDefault(cause.setting(), cause.setting()) + "'.";
         };
     }

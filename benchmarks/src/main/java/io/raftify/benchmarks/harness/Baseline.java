@@ -37,7 +37,7 @@ public record Baseline(Path checkout) {
         return directory.resolve("target/classes");
     }
 
-    /** The class path of a member, with this checkout's modules in place of the current ones. */
+    /** The class path of a member, with this checkout's modules in place of the current ones. The test fixtures stay. */
     public String replaceRaftifyIn(String current) {
         return Stream.concat(
                         classPath(
@@ -51,7 +51,7 @@ public record Baseline(Path checkout) {
                                 "autoconfigure",
                                 "coordination"),
                         Stream.of(current.split(File.pathSeparator, -1))
-                                .filter(entry -> !new File(entry).getName().startsWith("raftify-")))
+                                .filter(entry -> !new File(entry).getName().matches("raftify-.*(?<!-tests\\.jar)")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -1,5 +1,9 @@
 package io.raftify.internal;
 
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
 /**
  * The behavior that each format level enables. The level of a released feature is part of the stored format and must never change.
  * Constants are ordered by level.
@@ -11,9 +15,6 @@ public enum FormatFeature {
 
     /** Idempotency keys are in tables instead of the heap. */
     KEYS_ON_DISK(2),
-
-    /** An atomic command names the beans to copy for its rollback. At lower levels its entry may meet a release that copies all beans. */
-    ATOMIC_SCOPES(2),
 
     /** Timers and effects are in tables, with schedules, positions, dead letters and operator actions. */
     TIMERS_ON_DISK(3),
@@ -30,12 +31,6 @@ public enum FormatFeature {
     /** A command that exceeds the limit of its writes to stored maps fails, instead of causing a warning. */
     WRITE_LIMIT(3),
 
-    /** A member that has not been heard from is known to stand by at a command that it lacks, so it holds none back. */
-    UNHEARD_STANDBYS(4),
-
-    /** A new idempotency key stands for its arguments without their null fields, which earlier releases would not match. */
-    SPARSE_KEY_DIGESTS(4),
-
     /** A command removes one expired idempotency key, and the leader appends empty entries for the others. */
     PACED_KEY_EXPIRY(4),
 
@@ -47,9 +42,6 @@ public enum FormatFeature {
 
     /** A client's command is identified by a session and a sequence number instead of a stored key. */
     CLIENT_SESSIONS(4),
-
-    /** The id of a recurring task's run does not depend on its log entry, and so is the same after a restore. */
-    STABLE_RUN_IDS(4),
 
     /** The proposer of a command can widen or lift the limit of its writes. */
     WIDER_WRITE_LIMIT(4);
@@ -65,6 +57,14 @@ public enum FormatFeature {
     /** The highest format level of this release. */
     public static int highestLevel() {
         return HIGHEST_LEVEL;
+    }
+
+    /** Names what the levels of this range add, for an operator. */
+    public static String describeLevels(int first, int last) {
+        return Arrays.stream(values())
+                .filter(feature -> feature.level >= first && feature.level <= last)
+                .map(feature -> feature.name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .collect(Collectors.joining(", "));
     }
 
     /** The first format level with this feature. */

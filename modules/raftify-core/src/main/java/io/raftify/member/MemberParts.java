@@ -1,6 +1,7 @@
 package io.raftify.member;
 
 import io.raftify.member.common.FailStop;
+import io.raftify.member.common.FormatLevel;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.MemberClock;
 import io.raftify.node.InvalidSettingException;
@@ -72,6 +73,6 @@ public record MemberParts(
 
     /** Creates a member that is not started yet and derives cluster time from the given clock. */
     public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine, MemberClock clock) {
-        return new Member(settings, stateMachine, this, new FailStop(), clock);
+        return new Member(settings, stateMachine, this, new FailStop(), clock, FormatLevel.HIGHEST);
     }
 }

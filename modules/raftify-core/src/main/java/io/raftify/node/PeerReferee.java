@@ -1,5 +1,7 @@
 package io.raftify.node;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The reports that members exchange about their states. Thread-safe, and no method blocks.
  *
@@ -14,6 +16,20 @@ public interface PeerReferee {
         return new byte[0];
     }
 
-    /** A peer's {@link #report} has arrived. The report of an earlier release is empty. */
+    /** A peer's {@link #report} has arrived, and {@link #refusalOf} has accepted it. */
     default void heard(String peer, byte[] report) {}
+
+    /**
+     * Why this member must not work with a peer that sends this {@link #report}; null if it may.
+     *
+     * @return the rest of a sentence whose subject is the peer, followed by the remedy
+     */
+    default @Nullable String refusalOf(byte[] report) {
+        return null;
+    }
+
+    /** Why this member must not work with any peer, as a clause that is followed by the remedy; null if it may. */
+    default @Nullable String refusalOfPeers() {
+        return null;
+    }
 }

@@ -29,8 +29,5 @@ final class IdleReplica implements Replica {
     public void leaderChanged(long term, @Nullable String leaderId) {}
 
     @Override
-    public void electionStarted() {}
-
-    @Override
     public void failed(String reason) {}
 }

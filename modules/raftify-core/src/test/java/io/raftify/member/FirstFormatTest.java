@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
-import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.member.wire.ProposalAnswer;
 import io.raftify.member.wire.ReadAnswer;
@@ -94,13 +93,7 @@ class FirstFormatTest {
                         .setReason("a reason")
                         .build());
         messages.put("read-answer", ReadAnswer.newBuilder().setIndex(813).build());
-        messages.put(
-                "member-query",
-                MemberQuery.newBuilder()
-                        .setDiskId("a disk")
-                        .setReentering(true)
-                        .setKnownAnnouncement(7)
-                        .build());
+
         messages.put(
                 "member-report",
                 MemberReport.newBuilder()

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.common.FailStop;
+import io.raftify.member.common.FormatLevel;
 import io.raftify.member.consensus.Consensus;
+import io.raftify.member.peers.MemberClock;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.OutcomeUnknownException;
@@ -62,6 +64,7 @@ public final class TestCluster implements AutoCloseable {
     private final Consumer<RaftNodeSettings.Builder> customizer;
     private UnaryOperator<MemberStore> stores = UnaryOperator.identity();
     private Consensus.Factory engines = JRaftNodeProvider.parts().engines();
+    private int highestLevel = FormatLevel.HIGHEST;
     private Consumer<Member> beforeStart = member -> {};
     private Supplier<FailStop> failStops = FailStop::new;
     private Function<Member, StateMachine> stateMachines = member -> member.ledger;
@@ -109,6 +112,12 @@ public final class TestCluster implements AutoCloseable {
     /** Members started from now on run these instead of their ledgers. */
     public TestCluster withStateMachines(Function<Member, StateMachine> stateMachines) {
         this.stateMachines = stateMachines;
+        return this;
+    }
+
+    /** Members started from now on can apply this format level, as those of a later release can. */
+    public TestCluster withHighestLevel(int level) {
+        this.highestLevel = level;
         return this;
     }
 
@@ -285,7 +294,9 @@ public final class TestCluster implements AutoCloseable {
                     settings,
                     stateMachines.apply(this),
                     new MemberParts(this::open, this::connect, engines),
-                    failStops.get());
+                    failStops.get(),
+                    MemberClock.SYSTEM,
+                    highestLevel);
         }
 
         private MemberStore open(RaftNodeSettings settings) {

@@ -21,19 +21,6 @@ class RefereeTests {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void wrapperOfPreview5CanPassOnOnlyTheNotes() {
-        StateMachine wrapper = new Wrapper() {
-            @Override
-            public LeaderNotes leaderNotes() {
-                return referee;
-            }
-        };
-
-        assertThat(Referee.of(wrapper)).isSameAs(referee);
-    }
-
-    @Test
     void anyOtherStateMachineHasNoReferee() {
         assertThat(Referee.of(new Wrapper())).isSameAs(Referee.NONE);
     }

@@ -1,14 +1,13 @@
 package io.raftify.testnode;
 
+import io.raftify.member.common.FormatLevel;
 import io.raftify.node.CallKey;
-import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
@@ -17,7 +16,6 @@ import io.raftify.node.StorageStatus;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -41,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Applies what is proposed at once, on a thread of its own like a real member. Keeps the log, so that a second state
  * machine can be driven by it. A test may replace what it says of itself, and let proposals fail or wait.
  */
-public final class SingleMemberNode implements RaftNode {
+public final class SingleMemberNode extends LoneNode {
 
     private final String nodeId;
     private final StateMachine stateMachine;
@@ -54,7 +52,7 @@ public final class SingleMemberNode implements RaftNode {
     private final Map<String, byte[]> announced = new ConcurrentHashMap<>();
     private final List<RaftNodeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<Map.Entry<String, Supplier<@Nullable String>>> warnings = new CopyOnWriteArrayList<>();
-    private volatile int formatLevel = 2;
+    private volatile int formatLevel = FormatLevel.LOWEST;
     private volatile boolean running;
     private volatile long applied;
     private volatile @Nullable String failure;
@@ -83,6 +81,11 @@ public final class SingleMemberNode implements RaftNode {
 
     public void setFormatLevel(int level) {
         formatLevel = level;
+    }
+
+    @Override
+    public StateMachine stateMachine() {
+        return stateMachine;
     }
 
     @Override
@@ -285,31 +288,6 @@ public final class SingleMemberNode implements RaftNode {
     @Override
     public void addListener(RaftNodeListener listener) {
         listeners.add(listener);
-    }
-
-    @Override
-    public boolean handOverLeadership(Duration timeout) {
-        return false;
-    }
-
-    @Override
-    public List<CommittedCommand> commands(long from, int entries) {
-        return List.of();
-    }
-
-    @Override
-    public CompletableFuture<Void> recover() {
-        throw new UnsupportedOperationException("it is alone");
-    }
-
-    @Override
-    public void backUp(OutputStream out) {
-        throw new UnsupportedOperationException("it is alone");
-    }
-
-    @Override
-    public CompletableFuture<Void> change(ClusterChange change, Duration timeout) {
-        throw new UnsupportedOperationException("it is alone");
     }
 
     @Override

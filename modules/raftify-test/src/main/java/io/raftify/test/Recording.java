@@ -1,6 +1,7 @@
 package io.raftify.test;
 
 import io.raftify.node.CommittedCommand;
+import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
@@ -139,6 +140,11 @@ final class Recording implements StateMachine {
             formatLevel = level;
         }
         applied.useFormatLevel(level);
+    }
+
+    @Override
+    public Standby standby() {
+        return applied.standby();
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
 import io.raftify.member.consensus.Replica;
+import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Referee;
-import io.raftify.node.StateMachine;
 import io.raftify.node.TimingListener;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,19 +24,20 @@ public record ApplyParts(
     public static ApplyParts create(
             MemberContext context,
             SnapshotDirectory directory,
-            StateMachine stateMachine,
+            ExactlyOnce state,
             Supplier<Membership> members,
             Supplier<List<String>> peersShortOfRoom,
             Consumer<String> onParked,
             TimingListener timing) {
         RaftNodeSettings settings = context.settings();
         AppliedIndex applied = new AppliedIndex();
-        Parking parking = new Parking(context.self(), settings.electionTimeout(), Referee.of(stateMachine), onParked);
+        Parking parking =
+                new Parking(context.self(), settings.electionTimeout(), Referee.of(state.stateMachine()), onParked);
         DiskRoom room = new DiskRoom(settings, members, context.store(), peersShortOfRoom);
         SnapshotSchedule schedule = new SnapshotSchedule(
                 settings.snapshotEntries(), settings.snapshotBytes(), settings.snapshotInterval(), room);
-        Applier applier = new Applier(
-                settings, directory, stateMachine, applied, context.failStop(), parking, room, schedule, timing);
+        Applier applier =
+                new Applier(settings, directory, state, applied, context.failStop(), parking, room, schedule, timing);
         return new ApplyParts(directory, applied, parking, room, schedule, applier);
     }
 

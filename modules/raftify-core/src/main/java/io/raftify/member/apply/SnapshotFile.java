@@ -88,7 +88,7 @@ public final class SnapshotFile {
     /** Verifies the file, and returns the part of it that the state machine wrote. */
     public static StoredSnapshot stateMachinePart(Path file) throws IOException {
         AtomicReference<StoredSnapshot> content = new AtomicReference<>();
-        new FormatLevel(() -> Integer.MAX_VALUE).restore(read(file), content::set);
+        new FormatLevel(Integer.MAX_VALUE).restore(read(file), content::set);
         return () -> {
             DataInputStream in =
                     new DataInputStream(Objects.requireNonNull(content.get()).open());

@@ -1,8 +1,8 @@
 package io.raftify.member.calls;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.ExactlyOnce;
-import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.peers.PeerWatch;
@@ -35,25 +35,25 @@ public final class FormatUpgrade {
     private final String self;
     private final int limit;
     private final ExactlyOnce state;
+    private final LevelFloor floor;
     private final Members members;
     private final PeerWatch peers;
-    private final DiskIdentity identity;
 
     private volatile boolean leading;
     private volatile long leadingSince;
 
-    /** Whether this member has led the cluster while it was new, and its first level is still to be set. */
-    private volatile boolean founding;
+    /** The level that this leader puts on entries. For a new cluster, it is unknown until every member has reported. */
+    private volatile int firstLevel = FormatLevel.LOWEST;
 
     private @Nullable FormatStatus logged;
 
-    FormatUpgrade(String self, int limit, ExactlyOnce state, PeerParts peers) {
+    FormatUpgrade(String self, int limit, ExactlyOnce state, LevelFloor floor, PeerParts peers) {
         this.self = self;
         this.limit = limit;
         this.state = state;
+        this.floor = floor;
         this.members = peers.members();
         this.peers = peers.watch();
-        this.identity = peers.identity();
     }
 
     public int level() {
@@ -65,83 +65,89 @@ public final class FormatUpgrade {
         return Math.max(level(), Math.min(limit, state.format().supported()));
     }
 
+    /** A member of preview 11 applies the lowest level, even if its settings offer less. */
     private int offeredBy(String peer) {
         MemberReport report = peers.report(peer);
-        return report == null ? UNKNOWN : Math.max(FormatLevel.BASE, report.getSupportedFormatLevel());
-    }
-
-    private boolean looksNew() {
-        return state.logTime() == 0 && identity.isCreatedWithFormatLevels();
+        return report == null ? UNKNOWN : Math.max(FormatLevel.LOWEST, report.getSupportedFormatLevel());
     }
 
     /** A leader is announced only after it has applied the entries of all earlier terms, so it knows whether there were any. */
-    public void leaderChanged(@Nullable String leader) {
-        if (self.equals(leader) && looksNew()) {
+    public synchronized void leaderChanged(@Nullable String leader) {
+        if (self.equals(leader)) {
+            floor.upToDate();
             leadingSince = System.nanoTime();
-            founding = true;
+            firstLevel = floor.looksNew() ? UNKNOWN : FormatLevel.LOWEST;
         }
         leading = self.equals(leader);
     }
 
-    /** The entry as the leader appends it; null if it must be retried because the first level is not known yet. */
-    byte @Nullable [] stamp(byte[] entry) {
-        if (level() > FormatLevel.BASE) {
+    /**
+     * The entry as the leader appends it; null if it must be retried because the first level is not known yet.
+     *
+     * @param named the level that the proposer has put on the entry; 0 for none
+     */
+    byte @Nullable [] stamp(byte[] entry, int named) {
+        if (firstLevel != UNKNOWN && level() >= firstLevel) {
             return entry;
         }
-        if (!leading && looksNew()) {
+        int target = leading && floor.refusal() == null ? target() : UNKNOWN;
+        if (target == UNKNOWN) {
             return null;
         }
-        if (!founding) {
-            return entry;
+        return Math.max(level(), named) >= target ? entry : FormatLevel.stamp(entry, target, state.hasTablesInHeap());
+    }
+
+    /** A new cluster runs at the lowest level while a member is late. Its level rises once that member has reported. */
+    private synchronized int target() {
+        if (firstLevel == UNKNOWN) {
+            firstLevel = commonLevel();
         }
-        int common = offered();
-        boolean complete = true;
-        for (String peer : members.others()) {
-            int offered = offeredBy(peer);
-            if (offered == UNKNOWN) {
-                complete = false;
-            } else {
-                common = Math.min(common, offered);
-            }
-        }
-        if (common == FormatLevel.BASE) {
-            founding = false;
-            return entry;
-        }
-        if (complete) {
-            return FormatLevel.stamp(entry, common, state.hasTablesInHeap());
-        }
-        return System.nanoTime() - leadingSince < REPORT_WAIT_NANOS ? null : entry;
+        boolean late = firstLevel == UNKNOWN && System.nanoTime() - leadingSince >= REPORT_WAIT_NANOS;
+        return late ? FormatLevel.LOWEST : firstLevel;
+    }
+
+    /** The highest level that all members offer; unknown if that depends on a member that has not reported. */
+    private int commonLevel() {
+        List<Integer> offers = new ArrayList<>(List.of(offered()));
+        members.others().forEach(peer -> offers.add(offeredBy(peer)));
+        return offers.contains(FormatLevel.LOWEST) ? FormatLevel.LOWEST : Collections.min(offers);
     }
 
     public FormatStatus status(boolean caughtUp) {
-        boolean decided = caughtUp && !looksNew();
+        boolean decided = caughtUp && !floor.looksNew();
         int level = level();
         int offered = offered();
-        boolean pending = decided && level < offered;
+        // Data below the lowest level is raised without an operator.
+        boolean pending = decided && level >= FormatLevel.LOWEST && level < offered;
         List<String> waitingFor = members.others().stream()
                 .filter(peer -> pending && offeredBy(peer) < offered)
                 .toList();
         return new FormatStatus(level, offered, pending, waitingFor);
     }
 
+    /** Says what the cluster lacks while an upgrade is pending; null if none is. */
+    public static @Nullable String warning(FormatStatus status) {
+        if (!status.upgradePending()) {
+            return null;
+        }
+        return "The cluster is at format level " + status.level() + ", so it lacks "
+                + FormatFeature.describeLevels(status.level() + 1, status.supported()) + ". "
+                + (status.waitingFor().isEmpty()
+                        ? "Every member supports level " + status.supported()
+                        : "Not known to support level " + status.supported() + " yet: "
+                                + String.join(", ", status.waitingFor()))
+                + ". Run 'raftify upgrade' once you no longer need to roll back.";
+    }
+
     /** Logs changes of the status. Called by one thread, once the member has caught up. */
     public void logChanges() {
         FormatStatus now = status(true);
-        if (looksNew() || now.equals(logged)) {
+        if (floor.looksNew() || now.equals(logged)) {
             return;
         }
         logged = now;
         if (now.upgradePending()) {
-            log.info(
-                    "Member {}: the cluster is at format level {}, and an upgrade to level {} is pending. {} Run 'raftify upgrade'"
-                            + " once you no longer need to roll back",
-                    self,
-                    now.level(),
-                    now.supported(),
-                    now.waitingFor().isEmpty()
-                            ? "Every member supports it."
-                            : "Not known to support it yet: " + String.join(", ", now.waitingFor()) + ".");
+            log.info("Member {}: an upgrade is pending. {}", self, warning(now));
         } else {
             log.info("Member {}: the cluster is at format level {}", self, now.level());
         }
@@ -208,9 +214,8 @@ public final class FormatUpgrade {
             if (offered == UNKNOWN) {
                 causes.add(member + " does not answer (start or remove it)");
             } else if (offered <= level) {
-                causes.add(
-                        member + " supports only level " + offered
-                                + " (deploy the same raftify release and modules there, and check raftify.format.max-level and raftify.compatibility)");
+                causes.add(member + " supports only level " + offered
+                        + " (deploy the same raftify release and modules there, and check raftify.format.max-level )");
             }
         });
         return new ProposalRejectedException("Format level not raised: " + String.join("; ", causes) + ".");

@@ -3,7 +3,6 @@ package io.raftify.member.common;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.FormatVersion;
-import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.node.UnsupportedEntryException;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.function.IntSupplier;
 
 /**
  * The cluster's format level as replicated state: raised by a log entry, kept in snapshots, and the same on every member at the same
@@ -24,6 +22,9 @@ public final class FormatLevel {
     /** The format of preview 2. */
     public static final int BASE = 1;
 
+    /** The lowest level at which this release proposes entries. It only replays entries of lower levels. */
+    public static final int LOWEST = 4;
+
     /** {@link FormatFeature} lists what each level above the base adds. */
     public static final int HIGHEST = FormatFeature.highestLevel();
 
@@ -33,20 +34,22 @@ public final class FormatLevel {
     /** Releases without levels read this as a string of two malformed bytes, and so cannot restore what follows. */
     private static final int SNAPSHOT_GUARD = 0x0002_FFFF;
 
-    private final IntSupplier supported;
+    private final int supported;
     private volatile int current = BASE;
+    private volatile int highestSeen = BASE;
 
-    public FormatLevel(IntSupplier supported) {
+    /** @param supported the highest level that this member can apply */
+    public FormatLevel(int supported) {
         this.supported = supported;
     }
 
-    /** The highest level that this member can apply. Called for every report to a peer, so it must be cheap. */
-    public static int supportedByThisMember(StateMachine stateMachine) {
-        return HIGHEST;
+    public int supported() {
+        return supported;
     }
 
-    public int supported() {
-        return supported.getAsInt();
+    /** The highest level that an entry or a snapshot has named, even if this member could not apply or restore it. */
+    public int highestSeen() {
+        return highestSeen;
     }
 
     /** The level of the entry that is being applied, or else of the last one. */
@@ -59,10 +62,6 @@ public final class FormatLevel {
     }
 
     /** Makes a serialized entry raise the level. In protobuf, the last occurrence of a field wins. */
-    public static byte[] stamp(byte[] entry, int level) {
-        return stamp(entry, level, false);
-    }
-
     public static byte[] stamp(byte[] entry, int level, boolean tablesInHeap) {
         byte[] fields = Entry.newBuilder()
                 .setFormatVersion(LEVELED_VERSION)
@@ -79,6 +78,7 @@ public final class FormatLevel {
     /** Call before the entry changes any other state: its own command already runs at the new level. */
     public void apply(long index, Entry entry) {
         if (isNamedBy(entry) && entry.getFormatLevel() > current) {
+            highestSeen = Math.max(highestSeen, entry.getFormatLevel());
             requireSupport("Entry " + index, entry.getFormatLevel());
             current = entry.getFormatLevel();
         }
@@ -115,6 +115,7 @@ public final class FormatLevel {
     /** Restores what {@link #tag} wrote. The snapshot's level is current while its content is restored, and stays if that succeeds. */
     public void restore(StoredSnapshot snapshot, Content content) throws IOException {
         int level = levelOf(snapshot);
+        highestSeen = Math.max(highestSeen, level);
         requireSupport("The snapshot", level);
         int result = current;
         current = level;

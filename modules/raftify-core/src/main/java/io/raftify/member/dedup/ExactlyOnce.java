@@ -49,8 +49,13 @@ public final class ExactlyOnce {
     private boolean ranCommand;
 
     public ExactlyOnce(StateMachine stateMachine) {
+        this(stateMachine, FormatLevel.HIGHEST);
+    }
+
+    /** @param highestLevel the highest format level that this member can apply */
+    public ExactlyOnce(StateMachine stateMachine, int highestLevel) {
         this.stateMachine = stateMachine;
-        this.format = new FormatLevel(() -> FormatLevel.supportedByThisMember(stateMachine));
+        this.format = new FormatLevel(highestLevel);
     }
 
     /** See {@link StateMachine#attach}. */
@@ -170,7 +175,8 @@ public final class ExactlyOnce {
                 entry.getCommand().toByteArray());
     }
 
-    private static Entry parse(long index, ByteBuffer bytes) {
+    /** @throws UnsupportedEntryException if this release cannot read the entry */
+    public static Entry parse(long index, ByteBuffer bytes) {
         Entry entry;
         try {
             entry = Entries.parse(UnsafeByteOperations.unsafeWrap(bytes));

@@ -36,7 +36,8 @@ public record PeerParts(
         ClusterTime time = new ClusterTime(
                 self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
         ClockWarnings clockWarnings = new ClockWarnings(self, time);
-        IncompatiblePeers incompatible = new IncompatiblePeers(self);
+        IncompatiblePeers incompatible =
+                new IncompatiblePeers(self, apply.applier().referee());
         PeerWatch watch = new PeerWatch(
                 self,
                 members,

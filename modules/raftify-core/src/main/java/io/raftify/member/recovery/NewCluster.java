@@ -57,7 +57,7 @@ public final class NewCluster {
      * take the state away.
      */
     public @Nullable String refusal() {
-        return restored ? self + PeerRefusal.RESTORED.phrase() + ", and waits to begin a new cluster" : null;
+        return restored ? self + " has its state from a backup, and waits to begin a new cluster" : null;
     }
 
     /** The kind of the {@link #refusal}, which decides whether an operator is asked to act. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.StartupWait;
 import io.raftify.member.common.MemberCall;
+import io.raftify.member.peers.IncompatiblePeers;
 import io.raftify.member.peers.PeerRefusal;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
@@ -54,6 +55,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
         this.transport = transport;
         // It names no disk, so a peer remembers none.
         this.query = MemberQuery.newBuilder()
+                .setRelease(IncompatiblePeers.RELEASE)
                 .setAddress(settings.address().toString())
                 .build()
                 .toByteString();
@@ -145,7 +147,7 @@ final class RestoreSurvey implements MemberTransport.InboundHandler {
     }
 
     private String intention(String member) {
-        return member + PeerRefusal.RESTORING.phrase() + backup;
+        return member + " is about to restore " + backup;
     }
 
     @Override

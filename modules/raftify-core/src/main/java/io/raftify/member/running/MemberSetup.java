@@ -9,7 +9,11 @@ import io.raftify.storage.MemberStore;
 import io.raftify.transport.MemberTransport;
 import java.util.function.Function;
 
-/** The inputs of a {@link RunningMember} that stay the same when a repair restarts it. */
+/**
+ * The inputs of a {@link RunningMember} that stay the same when a repair restarts it.
+ *
+ * @param highestLevel the highest format level that the member can apply
+ */
 public record MemberSetup(
         RaftNodeSettings settings,
         StateMachine stateMachine,
@@ -17,10 +21,12 @@ public record MemberSetup(
         Function<RaftNodeSettings, MemberTransport> transports,
         Consensus.Factory engines,
         MemberClock clock,
+        int highestLevel,
         Listeners listeners,
         Announcements announcements) {
 
     public MemberSetup with(RaftNodeSettings other) {
-        return new MemberSetup(other, stateMachine, stores, transports, engines, clock, listeners, announcements);
+        return new MemberSetup(
+                other, stateMachine, stores, transports, engines, clock, highestLevel, listeners, announcements);
     }
 }

@@ -89,10 +89,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
     @Override
     public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
         progress.arrived(peer);
-        if (kind == MemberCall.REPORT) {
-            incompatible.queried(peer, payload);
-        }
-        String refusal = incompatible.refusal(peer);
+        String refusal = kind == MemberCall.REPORT ? incompatible.queried(peer, payload) : incompatible.refusal(peer);
         if (refusal != null) {
             responder.refuse(refusal);
             return;

@@ -61,7 +61,7 @@ final class StandbyCalls implements AutoCloseable {
             return;
         }
         Replies replies = open.get(request.getConversation());
-        if (replies == null && (request.hasOpen() || request.hasQuestion() || request.hasQuery())) {
+        if (replies == null && (request.hasOpen() || request.hasQuery())) {
             begin(peer, request, new Replies(responder, partBytes, () -> peers.isHeard(peer)));
         } else if (replies == null || !replies.offer(request, responder)) {
             responder.refuse("the conversation has ended");
@@ -90,8 +90,7 @@ final class StandbyCalls implements AutoCloseable {
                     source.serve(replies);
                 }
             } else {
-                ByteString question = first.hasQuery() ? first.getQuery() : first.getQuestion();
-                replies.write(applier.referee().answer(question.toByteArray()));
+                replies.write(applier.referee().answer(first.getQuery().toByteArray()));
                 replies.endReply();
             }
         } catch (IOException | RuntimeException failed) {

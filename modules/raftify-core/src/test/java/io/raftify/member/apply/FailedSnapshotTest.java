@@ -8,6 +8,7 @@ import io.raftify.member.common.FailStop;
 import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.Membership;
+import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
@@ -76,7 +77,7 @@ class FailedSnapshotTest {
         Applier applier = new Applier(
                 alone(),
                 new SnapshotDirectory(Path.of("unused"), true),
-                new FailsOnRequest(),
+                new ExactlyOnce(new FailsOnRequest()),
                 new AppliedIndex(),
                 new FailStop(),
                 new Parking("n1", Duration.ofSeconds(1)),

@@ -118,6 +118,15 @@ class CallsTest {
                         clock),
                 () -> 7,
                 System::currentTimeMillis,
+                new Calls.Levels() {
+                    @Override
+                    public void stamp(Entry.Builder entry) {}
+
+                    @Override
+                    public String refusal() {
+                        return null;
+                    }
+                },
                 own,
                 lostMajority,
                 pending,

@@ -11,6 +11,7 @@ import io.raftify.member.TestCluster;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.wire.Entry;
 import io.raftify.node.FormatStatus;
+import io.raftify.node.InvalidSettingException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.UnsupportedEntryException;
 import java.io.ByteArrayInputStream;
@@ -43,25 +44,39 @@ class FormatLevelTests {
     }
 
     @Test
+    void limitBelowTheLowestLevelIsRefused(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.of(1, directory)) {
+            cluster.beforeStart(member -> member.node.limitFormatLevel(3));
+
+            assertThatThrownBy(() -> cluster.start("n1"))
+                    .isInstanceOf(InvalidSettingException.class)
+                    .hasMessageContainingAll("is 3", "raftify.format.max-level=4");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void upgradeNeedsEveryMemberAndSurvivesRestarts(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory)
-                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 1 : 3))
+                .withHighestLevel(5)
+                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 4 : 5))
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 3, true, List.of("n3"))::equals);
-            await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 1"));
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"))::equals);
+            assertThat(n2.node.operatorWarnings().get("upgradePending"))
+                    .contains("format level 4, so it lacks", "level 5 yet: n3", "raftify upgrade");
+            await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 4"));
             cluster.stop("n3");
             assertRejected(n2, "n3 does not answer");
 
             cluster.beforeStart(member -> {}).start("n3");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(1, 3, true, List.of())::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of())::equals);
             n2.write("deployed");
             restartAll(cluster);
             cluster.follower().write("restarted");
             cluster.awaitAgreement("restarted");
-            assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 1);
+            assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 4);
 
             await().atMost(DEADLINE)
                     .ignoreExceptions()
@@ -70,30 +85,32 @@ class FormatLevelTests {
             restartAll(cluster);
             for (TestCluster.Member member : cluster.running()) {
                 assertThat(member.read()).containsExactly("mixed", "deployed", "restarted");
-                assertThat(member.node.formatLevel()).isEqualTo(FormatLevel.HIGHEST);
+                assertThat(member.node.formatLevel()).isEqualTo(5);
+                assertThat(member.node.warnings()).doesNotContainKey("upgradePending");
             }
         }
     }
 
     @Test
     @Tag("slow")
-    void memberLimitedToLevel2HoldsTheClusterThere(@TempDir Path directory) {
+    void memberLimitedToALevelHoldsTheClusterThere(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory)
-                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 2 : 3))
+                .withHighestLevel(6)
+                .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 5 : 6))
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            // If a report was late, the cluster started at level 1, and the first request raises it to 2.
-            await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 2"));
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(2, 3, true, List.of("n3"))::equals);
+            // If a report was late, the cluster started at level 4, and the first request raises it to 5.
+            await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 5"));
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"))::equals);
             await().atMost(DEADLINE)
-                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(2, 2, false, List.of())::equals);
+                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(5, 5, false, List.of())::equals);
 
             cluster.stop("n3");
-            cluster.beforeStart(member -> member.node.limitFormatLevel(3)).start("n3");
+            cluster.beforeStart(member -> {}).start("n3");
             await().atMost(DEADLINE).ignoreExceptions().untilAsserted(() -> {
                 n2.node.upgradeFormat(DEADLINE).join();
-                assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 3);
+                assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 6);
             });
         }
     }
@@ -107,14 +124,14 @@ class FormatLevelTests {
                 settings -> settings.storageType("memory")
                         .dataDir(null)
                         .electionTimeout(TestCluster.PATIENT_ELECTION_TIMEOUT))) {
-            cluster.start("n1");
+            cluster.withHighestLevel(5).start("n1");
             cluster.start("n2").write("early");
             TestCluster.Member leader = cluster.leader();
-            assertThat(leader.node.formatLevel()).isEqualTo(1);
-            cluster.start("n3");
-            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(1, 4, true, List.of())::equals);
-            leader.write("complete");
             assertThat(leader.node.formatLevel()).isEqualTo(4);
+            cluster.start("n3");
+            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(4, 5, true, List.of())::equals);
+            leader.write("complete");
+            assertThat(leader.node.formatLevel()).isEqualTo(5);
         }
     }
 
@@ -131,7 +148,7 @@ class FormatLevelTests {
         state.apply(1, 1, entry(2));
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         state.snapshot().writeTo(snapshot);
-        FormatLevel limited = new FormatLevel(() -> 1);
+        FormatLevel limited = new FormatLevel(1);
         assertThatThrownBy(() -> limited.restore(() -> new ByteArrayInputStream(snapshot.toByteArray()), rest -> {}))
                 .isInstanceOf(UnsupportedEntryException.class);
         assertThat(limited.current()).isEqualTo(1);
@@ -141,7 +158,7 @@ class FormatLevelTests {
     void malformedPrefixIsRejected() {
         long seed = Long.getLong("raftify.test.seed", 1);
         Random random = new Random(seed);
-        FormatLevel level = new FormatLevel(() -> 2);
+        FormatLevel level = new FormatLevel(2);
         for (int round = 0; round < 200; round++) {
             byte[] bytes = new byte[1 + random.nextInt(12)];
             random.nextBytes(bytes);
@@ -158,7 +175,7 @@ class FormatLevelTests {
                 .setSequence(1)
                 .setCommand(ByteString.copyFromUtf8("line"))
                 .build();
-        return ByteBuffer.wrap(FormatLevel.stamp(entry.toByteArray(), level));
+        return ByteBuffer.wrap(FormatLevel.stamp(entry.toByteArray(), level, false));
     }
 
     private static void assertRejected(TestCluster.Member member, String cause) {

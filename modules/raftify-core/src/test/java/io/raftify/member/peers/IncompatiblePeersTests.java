@@ -16,6 +16,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.StorageType;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
@@ -89,7 +90,7 @@ class IncompatiblePeersTests {
     @Tag("slow")
     @Test
     void noQueryBreaksTheCheckOrHasALastingEffect() {
-        IncompatiblePeers peers = new IncompatiblePeers("n1");
+        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE);
         Logger logger = (Logger) LoggerFactory.getLogger(IncompatiblePeers.class);
         logger.setLevel(Level.OFF);
         try {

@@ -11,6 +11,7 @@ import io.raftify.member.wire.MemberReport;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.Referee;
 import io.raftify.node.StorageType;
 import io.raftify.storage.memory.InMemoryMemberStore;
 import io.raftify.transport.MemberTransport;
@@ -56,7 +57,7 @@ class PeerWatchTest {
             introductions,
             new Announcements(peer -> {}),
             new ClusterTime("n1", MemberClock.SYSTEM, settings.peers()::keySet, () -> 0),
-            new IncompatiblePeers("n1"),
+            new IncompatiblePeers("n1", Referee.NONE),
             query -> {});
 
     private static MemberReport inTerm(long term) {

@@ -52,7 +52,7 @@ class RejoinRulesTests {
     void aFormerDiskRejoinsFromTheBeginningWhateverStageItHadReached(Recovery stage) {
         append(2, 5);
         start(stage);
-        assertThat(identity.query().getReentering())
+        assertThat(identity.query().getAsking())
                 .as("asks the peers to accept its disk")
                 .isFalse();
         hear("n3", report("n3", 2, 9));
@@ -60,7 +60,7 @@ class RejoinRulesTests {
         hear("n2", report("n2", 7, 9).setOtherDiskKnown(true));
 
         assertThat(stage()).isEqualTo(Recovery.ASKING);
-        assertThat(identity.query().getReentering()).isTrue();
+        assertThat(identity.query().getAsking()).isTrue();
         assertThat(identity.refusalOfIncoming("n3", vote(8))).isNotNull();
         hear("n2", report("n2", 7, 9));
         assertThat(stage()).as("n3 has not answered again").isEqualTo(Recovery.ASKING);
@@ -212,19 +212,14 @@ class RejoinRulesTests {
         assertThat(ask(MemberQuery.newBuilder()).getLastTerm()).isEqualTo(2);
     }
 
-    /** Preview 3 sends the flag for as long as the disk lives, but reports it only until it has caught up. */
     @Test
-    void aPeerOfThePreviousReleaseIsAcceptedWithAnotherDiskOnlyWhileItRejoins() throws Exception {
+    void aPeerIsAcceptedWithAnotherDiskOnlyWhileItAsksToRejoin() throws Exception {
         append(2, 5);
         start(Recovery.NOTHING_LOST);
-        MemberQuery.Builder query = MemberQuery.newBuilder().setDiskId("B").setReentering(true);
+        MemberQuery.Builder query = MemberQuery.newBuilder().setDiskId("B");
 
         assertThat(ask(query).getOtherDiskKnown()).isTrue();
-        hear("n2", report("n2", 2, 3).setInstance("B"));
-        assertThat(ask(query).getOtherDiskKnown()).isTrue();
-
-        hear("n2", report("n2", 2, 3).setInstance("B").setReentering(true));
-        assertThat(ask(query).getOtherDiskKnown()).isFalse();
+        assertThat(ask(query.setAsking(true)).getOtherDiskKnown()).isFalse();
     }
 
     private void start(Recovery stage) {

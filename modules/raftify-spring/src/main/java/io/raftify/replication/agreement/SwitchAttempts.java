@@ -25,9 +25,6 @@ final class SwitchAttempts {
     /** How long a rehearsal may take. A slower one doubles this, so that a build that is always slow does decide in the end. */
     private long allowance;
 
-    /** What a pause allows for snapshots that no rehearsal has measured. Each such pause doubles it. */
-    private long unmeasured;
-
     /** When the last pause began; {@link Agreement#NEVER} if this member has taken commands since. */
     private long pauseBegan = Agreement.NEVER;
 
@@ -38,7 +35,6 @@ final class SwitchAttempts {
     SwitchAttempts(long electionTimeout) {
         this.electionTimeout = electionTimeout;
         this.allowance = electionTimeout;
-        this.unmeasured = electionTimeout;
     }
 
     long rehearsal() {
@@ -53,12 +49,8 @@ final class SwitchAttempts {
         }
     }
 
-    /**
-     * A quorum has kept the state of the rehearsal.
-     *
-     * @param measured false if the rehearsal has left out the snapshots of members that do not rehearse
-     */
-    void rehearsed(long now, boolean measured) {
+    /** A quorum has kept the state of the rehearsal. */
+    void rehearsed(long now) {
         long duration = now - rehearsalBegan;
         rehearsal = 0;
         if (duration > allowance) {
@@ -68,10 +60,6 @@ final class SwitchAttempts {
         pausing = true;
         pauseBegan = now;
         pauseLimit = electionTimeout + 2 * duration;
-        if (!measured) {
-            pauseLimit += unmeasured;
-            unmeasured *= 2;
-        }
     }
 
     boolean pauses(long now) {

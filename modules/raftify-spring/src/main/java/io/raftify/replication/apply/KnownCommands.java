@@ -7,19 +7,11 @@ import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.upgrade.AppliedCommands.Applied;
 import java.util.function.Supplier;
 
-/**
- * Decides whether this version of the application can take over the state that a past command left in a snapshot.
- *
- * @param byStateAlone whether the command itself may be unknown, as after a rollback
- */
+/** Decides whether this version of the application can take over the state that a past command left in a snapshot. */
 public record KnownCommands(
-        BeanCatalog catalog,
-        TaskHandlers tasks,
-        Supplier<ApplicationBuild> build,
-        Supplier<RetiredBeans> retired,
-        boolean byStateAlone) {
+        BeanCatalog catalog, TaskHandlers tasks, Supplier<ApplicationBuild> build, Supplier<RetiredBeans> retired) {
 
-    /** Of a command within another one, only the bean must be there: the outer command's build decides what was called. */
+    /** Only the bean must be there. The command itself may be unknown, as after a rollback. */
     public boolean canHold(Applied applied) {
         if (build.get().isRetired(applied.command()) || retired.get().contains(applied.bean())) {
             return true;
@@ -27,8 +19,6 @@ public record KnownCommands(
         if (applied.isTask()) {
             return tasks.has(applied.command());
         }
-        BeanCatalog.Target command = catalog.command(applied.command());
-        boolean known = command != null && applied.version() <= command.method().version();
-        return (applied.isWithin() || known || byStateAlone) && catalog.hasBean(applied.bean());
+        return catalog.hasBean(applied.bean());
     }
 }

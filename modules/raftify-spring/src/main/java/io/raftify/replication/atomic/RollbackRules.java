@@ -1,6 +1,5 @@
 package io.raftify.replication.atomic;
 
-import io.raftify.internal.FormatFeature;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record RollbackRules(BeanCatalog catalog, Supplier<StoredWriteRules> storedWrites) {
 
     /** Returns the command with this build's rules; null if it has them. Callable from any thread. */
-    public @Nullable CommandEnvelope impose(CommandEnvelope command, int formatLevel) {
+    public @Nullable CommandEnvelope impose(CommandEnvelope command) {
         BeanCatalog.Target target = catalog.command(command.getCommand());
         if (target == null || command.getMigrated()) {
             return null;
@@ -26,7 +25,7 @@ public record RollbackRules(BeanCatalog catalog, Supplier<StoredWriteRules> stor
         }
         CommandEnvelope.Builder amended =
                 command.toBuilder().setAtomic(method.atomic()).clearStoredWrites();
-        if (method.atomic() && FormatFeature.ATOMIC_SCOPES.isOn(formatLevel)) {
+        if (method.atomic()) {
             // An empty scope stands for all beans, and always fits into the entry.
             amended.setRollbackScope(command.getRollbackScope());
         }

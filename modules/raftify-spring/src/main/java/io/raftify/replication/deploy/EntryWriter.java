@@ -32,6 +32,12 @@ public final class EntryWriter implements Referee {
     }
 
     @Override
+    public String refusalOfPeers() {
+        return "nothing would compare its replicated beans with those of its peers. Call start() on the HistoryGuard bean before"
+                + " the member starts (docs/extension-points.md)";
+    }
+
+    @Override
     public WorkReferee workload() {
         return workload;
     }

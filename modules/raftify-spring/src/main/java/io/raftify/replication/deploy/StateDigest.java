@@ -1,14 +1,11 @@
 package io.raftify.replication.deploy;
 
 import io.raftify.replication.agreement.Digest;
-import io.raftify.replication.divergence.PeerVersions;
-import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.wire.CommandPart;
 import io.raftify.replication.wire.DigestParts;
 import io.raftify.replication.wire.FieldPart;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,12 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ofOtherCommands whether the state has unconfirmed commands of another build. The outcomes have to match too if it has, or
  *     if the builds differ. Otherwise a result can vary while the state does not
- * @param uncompared the fields that a tolerance skips although their layouts are equal
- * @param canCopy whether all members stand by. Only then do the {@linkplain RunningHash details} of the outcomes matter
+ * @param canCopy whether the member has peers. Only then do the {@linkplain RunningHash details} of the outcomes matter
  */
-record StateDigest(
-        DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared, boolean canCopy)
-        implements Digest {
+record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, boolean canCopy) implements Digest {
 
     /** Stands for both digests of a load that cannot have changed the state. */
     static final StateDigest UNCHANGED = of(DigestParts.getDefaultInstance());
@@ -37,18 +31,17 @@ record StateDigest(
         NONE,
         /** The fields whose types differ. The member's replay record checks those with its copy of the state. */
         OTHER_TYPES,
-        /** Whatever cannot be compared, except for its size. Without standbys, a member would otherwise stop after every change of a type. */
-        ALL_UNKNOWN,
+
         /** Everything. A member without peers has nobody to copy from, so its replay record alone judges another build. */
         ALL
     }
 
-    StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance tolerance, Set<String> uncompared) {
-        this(parts, ofOtherCommands, tolerance, uncompared, false);
+    StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance tolerance) {
+        this(parts, ofOtherCommands, tolerance, false);
     }
 
     static StateDigest of(DigestParts parts) {
-        return new StateDigest(parts, false, Tolerance.NONE, Set.of());
+        return new StateDigest(parts, false, Tolerance.NONE);
     }
 
     /** Null for {@link Digest#NONE}. */
@@ -64,15 +57,8 @@ record StateDigest(
         if (toleranceWith(other) == Tolerance.ALL || isUnconvertedStateOf(other)) {
             return true;
         }
-        Set<String> skipped = new HashSet<>();
-        if (!differences(other, skipped).isEmpty()) {
-            return false;
-        }
-
-        boolean lenient = toleranceWith(other) == Tolerance.ALL_UNKNOWN;
-        // A lenient comparison relies on the outcomes only where it could not see the state.
-        boolean outcomesCount = !isOfOneBuildWith(other) && !(lenient && skipped.isEmpty());
-        return !outcomesCount || otherOutcomes(other, lenient).isEmpty();
+        return differences(other).isEmpty()
+                && (isOfOneBuildWith(other) || otherOutcomes(other).isEmpty());
     }
 
     /** The details can hold a clock reading, so a difference in them must never stop all members. */
@@ -98,10 +84,7 @@ record StateDigest(
 
     /** The fields that differ, under the names that they have in this digest. */
     Set<String> differences(StateDigest other) {
-        return differences(other, new HashSet<>());
-    }
 
-    private Set<String> differences(StateDigest other, Set<String> skipped) {
         Set<String> different = new TreeSet<>();
         Map<String, FieldPart> unpaired = new HashMap<>();
         other.parts.getFieldsList().forEach(field -> unpaired.put(field.getName(), field));
@@ -110,16 +93,13 @@ record StateDigest(
             if (theirs != null) {
                 unpaired.remove(theirs.getName());
             }
-            if (!isSame(mine, theirs, other)) {
-                (isSkipped(mine, theirs, other) ? skipped : different).add(mine.getName());
-            }
-            if (theirs != null && skipped.contains(mine.getName()) && hasOtherSize(mine, theirs, other)) {
-                different.add(mine.getName() + PeerVersions.SIZE);
+            if (!isSame(mine, theirs, other) && !isSkipped(mine, theirs, other)) {
+                different.add(mine.getName());
             }
         }
         for (FieldPart theirs : unpaired.values()) {
-            if (!isSame(theirs, null, other)) {
-                (isSkipped(theirs, null, other) ? skipped : different).add(theirs.getName());
+            if (!isSame(theirs, null, other) && !isSkipped(theirs, null, other)) {
+                different.add(theirs.getName());
             }
         }
         return different;
@@ -160,21 +140,7 @@ record StateDigest(
             case NONE -> false;
             case ALL -> true;
             case OTHER_TYPES -> otherType;
-            case ALL_UNKNOWN ->
-                counterpart == null
-                        || otherType
-                        || field.getLayout() == FieldForm.STREAMED
-                        || field.getDigest() == 0
-                        || counterpart.getDigest() == 0
-                        || (field.getUnused() && counterpart.getUnused())
-                        || uncompared.contains(field.getName())
-                        || other.uncompared.contains(field.getName());
         };
-    }
-
-    private boolean hasOtherSize(FieldPart field, FieldPart counterpart, StateDigest other) {
-        boolean known = field.hasSize() && counterpart.hasSize();
-        return toleranceWith(other) == Tolerance.ALL_UNKNOWN && known && field.getSize() != counterpart.getSize();
     }
 
     private Tolerance toleranceWith(StateDigest other) {
@@ -197,14 +163,13 @@ record StateDigest(
     }
 
     /** The commands whose outcomes differ. */
-    Set<Integer> otherOutcomes(StateDigest other, boolean skipsOtherTypes) {
+    Set<Integer> otherOutcomes(StateDigest other) {
         Map<Integer, CommandPart> theirs = new HashMap<>();
         other.parts.getCommandsList().forEach(command -> theirs.put(command.getCommand(), command));
         Set<Integer> different = new TreeSet<>();
         for (CommandPart mine : parts.getCommandsList()) {
             CommandPart counterpart = theirs.remove(mine.getCommand());
-            boolean skipped = skipsOtherTypes && counterpart != null && counterpart.getForm() != mine.getForm();
-            if (!skipped && (counterpart == null || counterpart.getSum() != mine.getSum())) {
+            if (counterpart == null || counterpart.getSum() != mine.getSum()) {
                 different.add(mine.getCommand());
             }
         }

@@ -32,21 +32,20 @@ final class FieldParts {
         return forms.stream().map(FieldForm::name).filter(state::isNew).collect(Collectors.toSet());
     }
 
-    List<FieldPart> of(Map<String, byte[]> digests, Set<String> newFields, Map<String, Long> sizes) {
+    List<FieldPart> of(Map<String, byte[]> digests, Set<String> newFields) {
         return forms.stream()
                 .map(form -> {
                     long digest = StateDigests.shortened(digests.get(form.name()));
                     boolean initial =
                             digest != 0 && digest == (form.layout() == FieldForm.STREAMED ? NO_TIMERS : form.initial());
-                    FieldPart.Builder part = FieldPart.newBuilder()
+                    return FieldPart.newBuilder()
                             .setName(form.name())
                             .addAllFormerly(form.formerly())
                             .setLayout(layouts.getOrDefault(form.name(), FieldForm.STREAMED))
                             .setDigest(digest)
                             .setInitial(initial)
-                            .setUnused(initial && newFields.contains(form.name()));
-                    Long size = sizes.get(form.name());
-                    return (size == null ? part : part.setSize(size)).build();
+                            .setUnused(initial && newFields.contains(form.name()))
+                            .build();
                 })
                 .toList();
     }

@@ -7,7 +7,6 @@ import io.raftify.replication.wire.CommandPart;
 import io.raftify.replication.wire.DigestParts;
 import io.raftify.replication.wire.FieldPart;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -55,20 +54,16 @@ class StateDigestTests {
         StateDigest copied = withOutcome(digest(Y, total(5)), 88);
         DigestParts computed = withOutcome(digest(Y, total(5)), 80).parts();
 
-        assertThat(new StateDigest(computed, true, Tolerance.NONE, Set.of()).matches(copied))
+        assertThat(new StateDigest(computed, true, Tolerance.NONE).matches(copied))
                 .isFalse();
     }
 
     @Test
-    void withoutStandbysAnotherTypeIsJudgedByTheOutcomes() {
+    void anotherTypeDiffersAlthoughTheOutcomesAreEqual() {
         StateDigest answered = withOutcome(digest(X, total(5)), 88);
         StateDigest retyped = digest(Y, total(6).setLayout(2));
 
         assertThat(withOutcome(retyped, 88).matches(answered)).isFalse();
-        assertThat(lenient(withOutcome(retyped, 88)).matches(answered)).isTrue();
-        assertThat(lenient(withOutcome(retyped, 80)).matches(answered)).isFalse();
-        assertThat(lenient(withOutcome(digest(Y, total(6)), 88)).matches(answered))
-                .isFalse();
     }
 
     @Test
@@ -92,7 +87,7 @@ class StateDigestTests {
     private static StateDigest withDetails(long build, long details, boolean canCopy) {
         DigestParts.Builder parts = withOutcome(digest(build), 88).parts().toBuilder();
         parts.getCommandsBuilder(0).setDetails(details);
-        return new StateDigest(parts.build(), false, Tolerance.NONE, Set.of(), canCopy);
+        return new StateDigest(parts.build(), false, Tolerance.NONE, canCopy);
     }
 
     private static FieldPart.Builder total(long digest) {
@@ -114,9 +109,5 @@ class StateDigestTests {
                 .addCommands(
                         CommandPart.newBuilder().setCommand("pay".hashCode()).setSum(sum))
                 .build());
-    }
-
-    private static StateDigest lenient(StateDigest digest) {
-        return new StateDigest(digest.parts(), true, Tolerance.ALL_UNKNOWN, Set.of());
     }
 }

@@ -139,20 +139,6 @@ public final class StateDigests {
         return forms;
     }
 
-    /** The sizes of those of these fields that are maps or collections, which no layout affects. To be called while no command runs. */
-    public Map<String, Long> sizes(Set<String> fields) {
-        Map<String, Long> sizes = new LinkedHashMap<>();
-        for (BeanState bean : fields.isEmpty() ? List.<BeanState>of() : state.beans()) {
-            for (StateField field : bean.fields()) {
-                String name = bean.name() + "." + field.name();
-                if (fields.contains(name) && (field.isMap() || field.isCollection())) {
-                    sizes.put(name, field.size());
-                }
-            }
-        }
-        return sizes;
-    }
-
     /** The first 64 bits of a digest; 0 if the part has none. */
     public static long shortened(byte @Nullable [] digest) {
         return digest == null || digest.length < Long.BYTES || Arrays.equals(digest, UNHASHED)

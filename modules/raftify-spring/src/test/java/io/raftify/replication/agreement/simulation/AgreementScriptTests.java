@@ -572,7 +572,7 @@ class AgreementScriptTests {
                 Report.Claim.NONE,
                 false,
                 Wait.DECIDING_BUILD,
-                new Report.Preparation(true, false, 0, 0),
+                new Report.Preparation(false, 0, 0),
                 null)));
 
         assertThat(rules.canContinueWithout(List.of("n1"))).isFalse();
@@ -873,7 +873,7 @@ class AgreementScriptTests {
                 Report.Claim.NONE,
                 false,
                 null,
-                new Report.Preparation(true, false, 0, 0),
+                new Report.Preparation(false, 0, 0),
                 null)));
         leader.step(new Event.Deposed());
 
@@ -903,7 +903,7 @@ class AgreementScriptTests {
                 Report.Claim.NONE,
                 false,
                 null,
-                new Report.Preparation(true, true, index - 1, 0),
+                new Report.Preparation(true, index - 1, 0),
                 null);
     }
 

@@ -347,21 +347,6 @@ class AvailabilityScriptTests {
         assertThat(cluster.deciding()).isEqualTo(Y);
     }
 
-    @Test
-    void switchToMembersThatDoNotRehearseEndsAlthoughTheirSnapshotsAreSlow() {
-        Script cluster = new Script(3, 0, X, NEW_LOG_MESSAGE);
-        cluster.call(Call.PLAIN);
-        for (int member = 1; member < 3; member++) {
-            cluster.perform(Kind.RESTART, member, 1);
-            cluster.member(member).reportLikePreviewSix();
-            cluster.member(member).slowDownWrites(7_000);
-        }
-
-        payUntilTheSwitch(cluster);
-
-        assertThat(cluster.deciding()).isEqualTo(NEW_LOG_MESSAGE);
-    }
-
     /** Calls a command in each second, for at most an hour. */
     private static void payUntilTheSwitch(Script cluster) {
         for (int second = 0; second < 3_600 && cluster.deciding().equals(X); second++) {

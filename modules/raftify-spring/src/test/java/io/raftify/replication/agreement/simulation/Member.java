@@ -76,7 +76,6 @@ final class Member {
     private long now;
     private Sickness sickness = Sickness.NONE;
     private int writeMillis;
-    private boolean rehearses = true;
 
     /** What results that vary have added to the running hash. A seal replaces it by the leader's. */
     private long variation;
@@ -800,36 +799,11 @@ final class Member {
             step(new Event.Promised(promised));
         }
         catchUp();
-        Report report = rehearses ? rules().report() : withoutRehearsal(rules().report());
+        Report report = rules().report();
         if (!report.equals(announced[0])) {
             System.arraycopy(announced, 0, announced, 1, REPORTS_IN_FLIGHT - 1);
             announced[0] = report;
         }
-    }
-
-    /** From now on, this member sends and reads reports without the fields that preview 6 lacks. */
-    void reportLikePreviewSix() {
-        rehearses = false;
-    }
-
-    private static Report withoutRehearsal(Report own) {
-        return new Report(
-                own.member(),
-                own.build(),
-                own.standing(),
-                own.index(),
-                own.term(),
-                own.sealedMark(),
-                own.stored(),
-                own.complete(),
-                own.prepared(),
-                own.vote(),
-                own.wantsSeal(),
-                own.claim(),
-                own.leaving(),
-                own.waitsFor(),
-                new Report.Preparation(false, false, own.sealedMark(), 0),
-                null);
     }
 
     /** Receives one of a peer's last reports, or notices that the peer is unreachable. Returns whether that was news. */
@@ -841,7 +815,7 @@ final class Member {
         heard[peer.number] = news;
         cluster.countIf(age > 0, Reached.STALE_REPORT);
         if (news instanceof Report report) {
-            step(new Event.Heard(rehearses ? report : withoutRehearsal(report)));
+            step(new Event.Heard(report));
         } else {
             step(new Event.Silent(peer.name()));
         }
