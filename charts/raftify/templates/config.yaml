@@ -5,11 +5,6 @@ metadata:
 data:
   # The JDK remembers a missing name for 10 s, and no system property overrides that.
   dns.security: networkaddress.cache.negative.ttl=1
-  {{- /* Only pods of preview 4's chart read these, and may restart before an upgrade has replaced them. */}}
-  {{- range splitList " " (include "raftify.roles" .) }}
-  {{ . }}.yml: |
-    {{- include "raftify.settings" (list $ .) | nindent 4 }}
-  {{- end }}
   {{- /* These files are outside the pod template, so that growing, shrinking and the end of a restore restart no member. */}}
   {{- range $i := until (int .Values.members.replicas) }}
   {{ $.Release.Name }}-{{ $i }}.yml: |

@@ -239,6 +239,8 @@ tests:
     input_series:
       - series: 'raftify_apply_utilization{job="shop",instance="a"}'
         values: 0.7x29 0.95x30
+      - series: 'raftify_apply_blocked{job="shop",instance="a"}'
+        values: 0x60
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
         eval_time: 29m

@@ -44,7 +44,6 @@ class WallsTests {
                     .and(not(name("io.raftify.replication.outcome.BusinessExceptions")))
                     .and(not(name("io.raftify.replication.call.CallProgress")))
                     .and(resideOutsideOfPackage("io.raftify.replication.remote"))
-                    .and(not(name("io.raftify.replication.support.Compatibility")))
                     .and(not(name("io.raftify.replication.support.RestoreRehearsal")))
                     .and(not(name("io.raftify.replication.support.TimerPause")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))

@@ -9,8 +9,7 @@ public interface BackupTrigger {
 
     /** Refuses every request. */
     BackupTrigger NONE = (request, timeout) -> CompletableFuture.failedFuture(new ProposalRejectedException(
-            "No backup was written, because this endpoint knows no location for it. Set raftify.backup.location,"
-                    + " and use the auto-configured endpoint."));
+            "No backup was written, because this member has no location for it. Set raftify.backup.location."));
 
     /**
      * Asks the leader for a backup, and waits for it in the calling thread.

@@ -47,7 +47,7 @@ public final class RaftKeysEndpoint {
         this.operators = operators;
     }
 
-    /** This member's view. The policy is absent at format level 1. */
+    /** This member's view. The policy is absent until the member knows it. */
     @ReadOperation
     public Map<String, Object> keys() {
         return describe(node.keyBudget().policy());
@@ -145,7 +145,7 @@ public final class RaftKeysEndpoint {
         KeyPolicy policy = node.keyBudget().policy();
         if (policy == null) {
             throw new ProposalRejectedException(
-                    "Key policy not changed: it needs format level 2. Run 'raftify upgrade' first.");
+                    "Key policy not changed: this member does not know the current policy yet. Retry once it is ready.");
         }
         return policy;
     }

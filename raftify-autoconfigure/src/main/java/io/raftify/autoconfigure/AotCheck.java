@@ -24,7 +24,7 @@ final class AotCheck implements BeanFactoryInitializationAotProcessor {
     private static final String ENABLED = "raftify.enabled";
     private static final String COORDINATION = "raftify.service.coordination";
 
-    /** The other properties only warn, because an application of preview 3 starts despite a change of them. */
+    /** A change of one of these fails the start. A change of another property is logged. */
     private static final List<String> FATAL = List.of(CLIENT, COORDINATION);
 
     @Override

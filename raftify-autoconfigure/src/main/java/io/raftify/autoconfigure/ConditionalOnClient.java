@@ -9,8 +9,7 @@ import org.springframework.context.annotation.Conditional;
 
 /**
  * Matches if the application runs in client mode, that is, if {@code raftify.client.members} is not empty or it has
- * {@link io.raftify.connection.RaftConnectionDetails}. With
- * {@code raftify.compatibility=preview-3}, an application that has a node id or is standalone stays a member.
+ * {@link io.raftify.connection.RaftConnectionDetails}.
  *
  * @since 0.1.0
  */

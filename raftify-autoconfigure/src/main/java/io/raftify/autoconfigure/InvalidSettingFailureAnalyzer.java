@@ -1,5 +1,6 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.client.RemovedProperty;
 import io.raftify.node.InvalidSettingException;
 import java.util.Map;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
@@ -42,9 +43,14 @@ final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<Invali
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, InvalidSettingException cause) {
+        String message = String.valueOf(cause.getMessage());
+        for (RemovedProperty removed : RemovedProperty.values()) {
+            if (message.endsWith(removed.step())) {
+                return new FailureAnalysis(message.replace(removed.step(), "").strip(), removed.step(), cause);
+            }
+        }
         String property = PROPERTIES.getOrDefault(cause.setting(), cause.setting());
-        return new FailureAnalysis(
-                "The property '" + property + "' cannot be used. " + cause.getMessage(), remedy(cause), cause);
+        return new FailureAnalysis("The property '" + property + "' cannot be used. " + message, remedy(cause), cause);
     }
 
     private String remedy(InvalidSettingException cause) {

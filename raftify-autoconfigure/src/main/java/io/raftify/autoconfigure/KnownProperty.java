@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param sourceType the class that it is bound to; empty if code reads it from the environment
  */
-record KnownProperty(ConfigurationPropertyName name, String type, String sourceType, boolean deprecated) {
+record KnownProperty(ConfigurationPropertyName name, String type, String sourceType) {
 
     static List<KnownProperty> load(@Nullable ClassLoader classLoader) {
         Map<String, KnownProperty> found = new TreeMap<>();
@@ -53,8 +53,7 @@ record KnownProperty(ConfigurationPropertyName name, String type, String sourceT
                         new KnownProperty(
                                 ConfigurationPropertyName.of(name),
                                 property.path("type").asString(""),
-                                property.path("sourceType").asString(""),
-                                property.has("deprecation")));
+                                property.path("sourceType").asString("")));
             }
         }
     }

@@ -14,7 +14,7 @@ final class ScalarProperties {
 
     static void normalize(KnownProperty property, PropertyValues values) {
         String name = property.name().toString();
-        if (property.deprecated() || property.hasElements() || name.equals(DataDirProperty.NAME)) {
+        if (property.hasElements() || name.equals(DataDirProperty.NAME)) {
             return;
         }
         String typed = values.get(name);

@@ -1,10 +1,12 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.client.RemovedProperty;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +47,7 @@ final class UnknownProperties {
                 for (ConfigurationPropertyName name : names) {
                     ConfigurationProperty property =
                             isSuspect(name, variables) ? source.getConfigurationProperty(name) : null;
-                    if (property != null && !isHarmless(property, variables)) {
+                    if (property != null && !isHarmless(property, variables) && !failsTheStart(property)) {
                         log.warn(
                                 "The property '{}' ({}) is unknown and ignored. {}",
                                 name,
@@ -80,6 +82,13 @@ final class UnknownProperties {
     private static boolean covers(
             KnownProperty property, ConfigurationPropertyName spelling, ConfigurationPropertyName name) {
         return spelling.equals(name) || (property.hasElements() && spelling.isAncestorOf(name));
+    }
+
+    private boolean failsTheStart(ConfigurationProperty property) {
+        String name = flat(property.getName().toString());
+        return Stream.of(RemovedProperty.values())
+                .anyMatch(removed ->
+                        flat(removed.property()).equals(name) && removed.refuses(values.resolve(property.getValue())));
     }
 
     /** An empty YAML section, a setting of tests, another program's variable, or a key that a known property refers to. */
@@ -124,7 +133,6 @@ final class UnknownProperties {
                     + "'? Check the indentation: a new cluster forms without this member.";
         }
         return known.stream()
-                .filter(each -> !each.deprecated())
                 .map(KnownProperty::name)
                 .filter(each -> ofClient || !each.toString().startsWith(CLIENT))
                 .min(Comparator.comparingDouble(each -> dissimilarity(name, each)))

@@ -1,7 +1,6 @@
 package io.raftify.clientmode;
 
 import io.raftify.replication.client.RemoteCluster;
-import java.time.Duration;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
@@ -12,12 +11,11 @@ import org.springframework.context.SmartLifecycle;
 final class ClientShutdown implements SmartLifecycle, DisposableBean {
 
     private final RemoteCluster cluster;
-    private final Duration limit;
+
     private volatile boolean running;
 
-    ClientShutdown(RemoteCluster cluster, Duration limit) {
+    ClientShutdown(RemoteCluster cluster) {
         this.cluster = cluster;
-        this.limit = limit;
     }
 
     @Override
@@ -33,7 +31,7 @@ final class ClientShutdown implements SmartLifecycle, DisposableBean {
 
     @Override
     public void destroy() {
-        cluster.connection().drain(limit);
+        cluster.connection().drain(cluster.timeout());
     }
 
     @Override

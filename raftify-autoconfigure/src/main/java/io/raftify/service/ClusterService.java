@@ -128,7 +128,7 @@ final class ClusterService extends BeanService {
     }
 
     private StatusResponse show() throws InvalidProtocolBufferException {
-        return copy(status.fullStatus(), StatusResponse.newBuilder()).build();
+        return copy(status.raft(), StatusResponse.newBuilder()).build();
     }
 
     /** Of what is shown over HTTP, that which the message has a field for. */

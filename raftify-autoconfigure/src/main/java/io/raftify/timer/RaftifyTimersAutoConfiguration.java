@@ -39,8 +39,8 @@ public final class RaftifyTimersAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         @ConditionalOnAvailableEndpoint
-        TimersEndpoint raftTimersEndpoint(PendingTimers timers, RaftNode node, ApplicationContext context) {
-            return new TimersEndpoint(timers, OperatorCheck.of(context), new TimerActions(timers, node, context));
+        TimersEndpoint raftTimersEndpoint(PendingTimers timers, ApplicationContext context) {
+            return new TimersEndpoint(timers, OperatorCheck.of(context), new TimerActions(timers, context));
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftify.actuate.BackupTrigger;
+import io.raftify.actuate.OperatorCheck;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.StaticApplicationContext;
 
 /** The entries by which members compare their states do not look like work of the application. */
 @NullMarked
@@ -76,7 +79,14 @@ class ComparisonEntriesTests {
             assertThat(node.status().snapshotIndex())
                     .as("after a late comparison")
                     .isEqualTo(stored);
-            assertThat(new RaftEndpoint(node, List::of, Object::toString, event -> {})
+            assertThat(new RaftEndpoint(
+                                    node,
+                                    List::of,
+                                    Object::toString,
+                                    event -> {},
+                                    OperatorCheck.of(new StaticApplicationContext()),
+                                    List::of,
+                                    BackupTrigger.NONE)
                             .raft()
                             .snapshotIndex())
                     .isEqualTo(stored + 2);

@@ -75,20 +75,14 @@ class EditedCommandTests {
     @EnumSource(
             mode = EnumSource.Mode.MATCH_NONE,
             names = {"SETTING_.*", "HIDDEN_FEE"})
-    void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) throws Exception {
-        try (Members members = start(Members.NO_STANDBYS)) {
+    void twoEditedMembersDoNotOverruleTheLeaderThatAnswered(Edit edit) {
+        try (Members members = start()) {
             String leader = payWhileBothFollowersAreEdited(members, edit);
 
-            for (String follower : members.others(leader)) {
-                await().atMost(DEADLINE).until(() -> warning(members, follower, "diverged") != null);
-                assertThat(warning(members, follower, "diverged")).contains(leader, "'raftify trust'");
-                assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, follower)::total);
-            }
-            assertThat(warning(members, leader, "diverged")).isNull();
+            assertTotalEverywhere(members, 110);
             assertThat(ledger(members, leader).pay(1)).isEqualTo(111);
 
             deploy(members, leader, edit);
-            node(members, leader).trust(DEADLINE).get();
             assertTotalEverywhere(members, 111);
         }
     }
@@ -211,7 +205,7 @@ class EditedCommandTests {
 
     @Test
     void queryOnAnEditedMemberNeverMissesAnAcknowledgedPayment() {
-        try (Members members = start(Members.NO_STANDBYS)) {
+        try (Members members = start()) {
             String leader = members.leader();
             String edited = members.follower();
             ledger(members, leader).pay(10);
@@ -221,7 +215,7 @@ class EditedCommandTests {
 
             ledger(members, leader).pay(100);
 
-            assertThatExceptionOfType(ReadUnavailableException.class).isThrownBy(ledger(members, edited)::total);
+            assertThat(ledger(members, edited).total()).isEqualTo(120);
         }
     }
 
@@ -364,11 +358,11 @@ class EditedCommandTests {
 
     @Test
     void divergedMemberThatIsElectedHandsOver() {
-        try (Members members = start(Members.NO_STANDBYS)) {
+        try (Members members = start(Members.NO_COPIES)) {
             String leader = members.leader();
             List<String> followers = members.others(leader);
             String edited = followers.get(0);
-            deploy(members, edited, Edit.THROWS);
+            deploy(members, edited, Edit.SETTING_THROWS);
             members.stop(followers.get(1));
             // Only the edited follower has this entry, so only it can be elected.
             ledger(members, leader).pay(100);

@@ -30,8 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.FileSystemUtils;
@@ -155,37 +153,17 @@ class IndexEvolutionTests {
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void indexFollowsEveryChangeOfVersion(int level) throws IOException {
-        try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
+    @Test
+    void indexFollowsEveryChangeOfVersion() throws IOException {
+        try (Members members = new Members(1, directory, Banks.App.class)) {
             writeInEach(members, Without.class, With.class, Without.class, With.class, Reordered.class, Widened.class);
-            assertThat(indexTables()).hasSize(level == 1 ? 0 : 1);
+            assertThat(indexTables()).hasSize(1);
 
             Bank<?> bank = deploy(members, "n1", Widened.class);
             bank.clear();
             assertThat(bank.audit()).isZero();
             members.stop("n1");
             assertThat(indexTables()).isEmpty();
-        }
-    }
-
-    @Tag("slow")
-    @Test
-    void raisingTheFormatLevelKeepsTheIndex() {
-        try (Members members = new Members(1, directory, Banks.App.class)) {
-            members.with("n1", List.of("bank=" + With.class.getName(), "raftify.format.max-level=1"));
-            members.start("n1").getBean(Bank.class).write(0);
-            members.stop("n1");
-            Bank<?> bank = deploy(members, "n1", With.class);
-            assertThat(members.bean("n1", RaftNode.class)
-                            .upgradeFormat(Duration.ofSeconds(30))
-                            .join())
-                    .isTrue();
-            bank.write(1);
-            members.stop("n1");
-
-            assertThat(deploy(members, "n1", With.class).audit()).isEqualTo(ACCOUNTS - 1);
         }
     }
 

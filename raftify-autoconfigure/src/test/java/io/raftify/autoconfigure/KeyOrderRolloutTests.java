@@ -1,7 +1,6 @@
 package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.annotation.ReplicatedCommand;
@@ -9,7 +8,6 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.UnsupportedCommandException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
-import org.springframework.util.FileSystemUtils;
 
 /** Real members whose stored queue is keyed by an enum, while versions with other constants are rolled out. */
 @NullMarked
@@ -44,36 +41,7 @@ class KeyOrderRolloutTests {
     Path directory;
 
     @Test
-    void pollingDuringTheRolloutDeliversNoJobTwice() throws IOException {
-        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
-            List<String> delivered = new ArrayList<>();
-            fill(members);
-            members.stop("n3");
-            delivered.add(poll(members, "n1"));
-
-            members.runs("n3", Reordered.class).start("n3");
-
-            await().atMost(DEADLINE).until(() -> members.status("n3").parked() != null);
-            assertThat(members.status("n3").parked()).contains("queue.jobs", "sorts");
-            assertHeldBack(members, "n1", "n3");
-            deploy(members, "n2", Reordered.class);
-            assertHeldBack(members, "n2", "n1");
-            deploy(members, "n1", Reordered.class);
-            await().atMost(DEADLINE)
-                    .until(() -> members.status("n1").firstIndex() > 1
-                            && members.status("n2").firstIndex() > 1);
-            members.stop("n3");
-            FileSystemUtils.deleteRecursively(directory.resolve("n3"));
-            deploy(members, "n3", Reordered.class);
-            for (int i = 1; i < JOBS; i++) {
-                delivered.add(poll(members, "n" + (i % 3 + 1)));
-            }
-            assertThat(delivered).containsExactly("job0", "job1", "job3", "job5", "job2", "job4");
-        }
-    }
-
-    @Test
-    void withStandbysTheOrderChangesAtTheSwitch() {
+    void theOrderChangesAtTheSwitch() {
         try (Members members = new Members(3, directory, Before.class).start()) {
             fill(members);
             List<String> delivered = new ArrayList<>();
@@ -90,56 +58,32 @@ class KeyOrderRolloutTests {
 
     @Test
     void rolloutWithoutCallsNeedsNoRepair() {
-        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
+        try (Members members = new Members(3, directory, Before.class).start()) {
             fill(members);
 
             deploy(members, "n3", Reordered.class);
-            assertHeldBack(members, "n3", "n1");
-            assertThat(warnings(members, "n3")).containsKey("keyOrder");
-            await().atMost(DEADLINE)
-                    .untilAsserted(() -> assertThat(warnings(members, "n3").get("partialDigests"))
-                            .contains("queue.added", "queue.jobs", "n1"));
             deploy(members, "n2", Reordered.class);
             deploy(members, "n1", Reordered.class);
 
-            for (String id : members.ids()) {
-                await().atMost(DEADLINE)
-                        .untilAsserted(() ->
-                                assertThat(warnings(members, id)).doesNotContainKeys("keyOrder", "partialDigests"));
-            }
             assertThat(members.ids().stream().map(id -> poll(members, id))).containsExactly("job1", "job3", "job5");
         }
     }
 
-    @Test
-    void appendedConstantHoldsNothingBackAndKeepsTheDigestsOn() {
-        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
+    @ParameterizedTest
+    @ValueSource(classes = {AppendedButWrong.class, InsertedButWrong.class})
+    void buildWithOtherConstantsAndAnotherEffectStandsBy(Class<?> build) {
+        try (Members members = new Members(3, directory, Before.class).start()) {
             fill(members);
-            deploy(members, "n3", AppendedButWrong.class);
-            assertThat(warnings(members, "n3")).doesNotContainKeys("keyOrder", "partialDigests");
+            deploy(members, "n3", build);
 
             assertThat(poll(members, "n1")).isEqualTo("job0");
 
             await().atMost(DEADLINE)
-                    .untilAsserted(() ->
-                            assertThat(warnings(members, "n3").get("diverged")).contains("[queue.jobs]"));
-        }
-    }
-
-    @Test
-    void sizesAreComparedWhereDigestsCannotBe() {
-        try (Members members = new Members(3, directory, Before.class, Members.NO_STANDBYS).start()) {
-            fill(members);
-            deploy(members, "n3", InsertedButWrong.class);
-            for (String id : members.ids()) {
-                await().atMost(DEADLINE).until(() -> warnings(members, id).containsKey("partialDigests"));
-            }
-
-            assertThat(poll(members, "n1")).isEqualTo("job0");
-
-            await().atMost(DEADLINE)
-                    .untilAsserted(() ->
-                            assertThat(warnings(members, "n3").get("diverged")).contains("queue.jobs (size)"));
+                    .untilAsserted(() -> assertThat(members.bean("n3", RaftNode.class)
+                                    .deployment()
+                                    .standbys())
+                            .containsExactly("n3"));
+            assertThat(poll(members, "n3")).isEqualTo("job2");
         }
     }
 
@@ -187,19 +131,6 @@ class KeyOrderRolloutTests {
         return await().atMost(DEADLINE)
                 .ignoreException(UnsupportedCommandException.class)
                 .until(() -> members.bean(id, Jobs.class).poll(), Objects::nonNull);
-    }
-
-    private static void assertHeldBack(Members members, String caller, String other) {
-        await().atMost(DEADLINE)
-                .untilAsserted(() ->
-                        assertThat(warnings(members, caller).get("keyOrder")).contains(other));
-        assertThatExceptionOfType(UnsupportedCommandException.class)
-                .isThrownBy(() -> members.bean(caller, Jobs.class).poll())
-                .withMessageContaining("queue.jobs");
-    }
-
-    private static Map<String, String> warnings(Members members, String id) {
-        return members.bean(id, RaftNode.class).warnings();
     }
 
     private static void deploy(Members members, String id, Class<?> version) {

@@ -30,9 +30,6 @@ final class Members implements AutoCloseable {
             "raftify.proposal.timeout", "30s",
             "raftify.read.timeout", "30s");
 
-    /** The rules that also apply beside a member of preview 4. */
-    static final String NO_STANDBYS = "raftify.deployment.standby=false";
-
     /** A member that differs from its own build then stops, and waits for a repair. */
     static final String NO_COPIES = "raftify.repair.from-leader=false";
 

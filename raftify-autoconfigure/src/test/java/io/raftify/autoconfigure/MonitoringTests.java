@@ -327,7 +327,7 @@ class MonitoringTests {
 
             awaitGauges(meters, Map.of("warnings", 1));
             RaftNode outside = three.bean("n3", RaftNode.class);
-            assertThat(new RaftHealthIndicator(outside, () -> null, () -> null)
+            assertThat(new RaftHealthIndicator(outside, () -> null, () -> null, () -> null)
                             .health()
                             .getDetails()
                             .get("reason"))

@@ -104,8 +104,7 @@ class MovedMapTests {
             deploy(members, "n3", version("bank", Original.class));
             for (String id : IDS) {
                 assertThat(members.bean(id, Accounts.class).count()).isEqualTo(400);
-                assertThat(members.bean(id, RaftNode.class).warnings())
-                        .doesNotContainKeys("partialDigests", "diverged");
+                assertThat(members.bean(id, RaftNode.class).warnings()).doesNotContainKey("diverged");
             }
 
             members.stop("n2");

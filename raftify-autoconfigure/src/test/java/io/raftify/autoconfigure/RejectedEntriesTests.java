@@ -280,19 +280,8 @@ class RejectedEntriesTests {
     }
 
     @Test
-    void startFailsBelowFormatLevel3() {
-        try (Members members = new Members(1, directory, App.class, "raftify.format.max-level=2")) {
-            deploy(members, "n1", Lax.class).fill();
-
-            assertThatThrownBy(() -> deploy(members, "n1", Strict.class)).hasStackTraceContaining("'raftify upgrade'");
-
-            assertThat(deploy(members, "n1", Lax.class).size()).isEqualTo(ENTRIES);
-        }
-    }
-
-    @Test
     void versionsDoNotDivergeDuringADeployment() {
-        try (Members members = new Members(3, directory, App.class, Members.NO_STANDBYS)) {
+        try (Members members = new Members(3, directory, App.class)) {
             List.of("n1", "n2", "n3").forEach(id -> members.with(id, List.of("prices=" + Lax.class.getName())));
             Lax old = members.start().bean("n1", Lax.class);
             old.fill();
@@ -300,17 +289,11 @@ class RejectedEntriesTests {
             assertThat(members.bean("n3", Lax.class).size()).isEqualTo(ENTRIES - 1);
 
             Strict upgraded = deploy(members, "n3", Strict.class);
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThatThrownBy(() -> upgraded.take(3))
-                            .isInstanceOf(UnsupportedCommandException.class)
-                            .hasMessageContaining("rejects entries of the StoredMap 'prices.map'"));
             old.take(98);
             assertThat(upgraded.size()).isEqualTo(ENTRIES - 2);
 
             assertThat(old.take(3)).isEqualTo("[cents=3]");
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(
-                            () -> assertThat(members.status("n3").parked()).contains("'prices.map'"));
+            assertThat(upgraded.size()).isEqualTo(ENTRIES - 3);
             assertThat(deploy(members, "n3", Lax.class).size()).isEqualTo(ENTRIES - 3);
 
             members.ids().forEach(id -> deploy(members, id, Strict.class).size());
@@ -323,10 +306,7 @@ class RejectedEntriesTests {
 
             members.stop("n3");
             members.bean("n1", Strict.class).take(5);
-            deploy(members, "n3", Lax.class);
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(
-                            () -> assertThat(members.status("n3").parked()).contains("constructors reject"));
+            assertThat(deploy(members, "n3", Lax.class).size()).isEqualTo(ENTRIES - 5);
         }
     }
 

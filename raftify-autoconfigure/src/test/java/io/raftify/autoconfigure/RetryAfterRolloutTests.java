@@ -150,8 +150,8 @@ class RetryAfterRolloutTests {
     }
 
     @Test
-    void exceptionWithATimestampStopsNoCanaryWithoutStandbys() {
-        try (Members members = new Members(3, directory, Kiosks.First.class, Members.NO_STANDBYS).start()) {
+    void exceptionWithATimestampStopsNoCanary() {
+        try (Members members = new Members(3, directory, Kiosks.First.class).start()) {
             int calls = 1;
             open(members, "n1", "call" + calls);
             for (String id : List.of("n2", "n3", "n1")) {

@@ -1,7 +1,6 @@
 package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.autoconfigure.Inventories.Capping;
@@ -11,6 +10,7 @@ import io.raftify.autoconfigure.Inventories.Original;
 import io.raftify.autoconfigure.Inventories.Refactored;
 import io.raftify.autoconfigure.Inventories.Sorted;
 import io.raftify.autoconfigure.Inventories.Validating;
+import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class RollingEditTests {
 
     @BeforeEach
     void start() {
-        members = new Members(3, directory, Inventories.App.class, Members.NO_STANDBYS, "raftify.election.timeout=1s");
+        members = new Members(3, directory, Inventories.App.class, "raftify.election.timeout=1s");
         IDS.forEach(id -> Inventories.deploy(members, id, Original.class));
         members.start();
         IDS.forEach(id -> awaitPens(id, 0));
@@ -66,7 +66,7 @@ class RollingEditTests {
     }
 
     @Test
-    void emptyMemberThatRunsTheOldLogWithNewCodeIsDetectedWithoutTraffic() throws IOException {
+    void emptyMemberThatRunsTheOldLogWithNewCodeGetsTheStateOfTheOthers() throws IOException {
         for (String id : IDS) {
             roll(id, Original.class);
             awaitPens(id, 505);
@@ -74,7 +74,7 @@ class RollingEditTests {
 
         replaceDisk("n3", Validating.class);
 
-        awaitDivergence("n3", () -> {});
+        awaitPens("n3", 505);
     }
 
     @ParameterizedTest
@@ -84,15 +84,15 @@ class RollingEditTests {
 
         inventory("n1").add("pen", 500);
 
-        awaitDivergence("n3", () -> {});
-        awaitPens("n1", 1_005);
+        awaitStandby("n3", () -> {});
+        IDS.forEach(id -> awaitPens(id, 1_005));
     }
 
     @Test
     void divergenceIsDetectedWhileTheLogIsNeverIdle() {
         roll("n3", Capping.class);
 
-        awaitDivergence("n3", () -> inventory("n1").add("ink", 500));
+        awaitStandby("n3", () -> inventory("n1").add("ink", 500));
 
         assertThat(members.status("n1").lastIndex())
                 .as("before the first checkpoint")
@@ -136,12 +136,10 @@ class RollingEditTests {
         assertThat(first).as("the first answer of %s", id).isEqualTo(expected);
     }
 
-    private void awaitDivergence(String id, Runnable traffic) {
+    private void awaitStandby(String id, Runnable traffic) {
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(30)).untilAsserted(() -> {
             traffic.run();
-            assertThatExceptionOfType(ReadUnavailableException.class)
-                    .isThrownBy(() -> inventory(id).availableLocally("pen"))
-                    .withMessageContainingAll("inventory.stock", "the members run different code");
+            assertThat(members.bean(id, RaftNode.class).deployment().standbys()).containsExactly(id);
         });
     }
 }

@@ -4,21 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.actuate.RaftHealthIndicator;
 import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
-import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.CommandUpcaster;
 import io.raftify.replication.UnsupportedCommandException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +23,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
@@ -44,11 +38,10 @@ class RollingUpgradeTests {
     Path directory;
 
     @Test
-    void membersAreUpgradedOneByOneAndANewCommandWaitsForTheLast(CapturedOutput output) {
+    void membersAreUpgradedOneByOneAndANewCommandWaitsForAMajority(CapturedOutput output) {
         // With snapshots, so that some members begin from what the former build made of an entry and others apply it
         // again.
-        try (Members members =
-                new Members(3, directory, OldBuild.class, Members.NO_STANDBYS, "raftify.snapshot.entries=3").start()) {
+        try (Members members = new Members(3, directory, OldBuild.class, "raftify.snapshot.entries=3").start()) {
             assertThat(accepted(() -> members.bean("n1", OldInventory.class).add("a", 2)))
                     .isEqualTo(2);
 
@@ -58,7 +51,6 @@ class RollingUpgradeTests {
             assertThatExceptionOfType(UnsupportedCommandException.class)
                     .isThrownBy(() -> upgraded.audit("ann"))
                     .withMessageContaining("command 'inventory.audit' version 1")
-                    .withMessageContaining("on n2, n3 does not have it")
                     .satisfies(refused -> {
                         assertThat(refused.command()).isEqualTo("inventory.audit");
                         assertThat(refused.version()).isEqualTo(1);
@@ -84,12 +76,9 @@ class RollingUpgradeTests {
             assertThat(members.bean("n3", OldInventory.class).add("b", 7)).isEqualTo(7);
             awaitHeard(members, "n2");
             NewInventory second = members.bean("n2", NewInventory.class);
-            assertThatExceptionOfType(UnsupportedCommandException.class)
-                    .isThrownBy(() -> second.audit("ann"))
-                    .satisfies(refused -> assertThat(refused.lacking()).containsExactly("n3"));
+            assertThat(accepted(() -> second.audit("ann"))).isEqualTo(1);
 
             upgrade(members, "n3");
-            assertThat(accepted(() -> second.audit("ann"))).isEqualTo(1);
             assertThat(accepted(() -> second.add("a", 5, "north"))).isEqualTo(9);
             for (String id : members.ids()) {
                 NewInventory inventory = members.bean(id, NewInventory.class);
@@ -133,56 +122,8 @@ class RollingUpgradeTests {
     }
 
     @Test
-    void afterTheFirstNewCommandTheFormerBuildParksAndTheOthersGoOn() {
-        // Without a shutdown snapshot, so that the former build meets the entry itself.
-        try (Members members = new Members(
-                        3, directory, NewBuild.class, Members.NO_STANDBYS, "raftify.snapshot.shutdown-timeout=0")
-                .start()) {
-            NewInventory inventory = members.bean("n1", NewInventory.class);
-            assertThat(accepted(() -> inventory.add("a", 2, "main"))).isEqualTo(2);
-            assertThat(inventory.remove("a", 1)).isEqualTo(1);
-            members.stop("n3");
-            assertThat(accepted(() -> inventory.audit("ann")))
-                    .as("n3 is down, but was known to have it")
-                    .isEqualTo(1);
-
-            members.runs("n3", OldBuild.class).start("n3");
-            await().atMost(DEADLINE).until(() -> members.status("n3").parked() != null);
-
-            assertThat(members.status("n3").parked())
-                    .startsWith("Entry " + (members.status("n3").appliedIndex() + 1) + ", proposed by 'n1', holds the"
-                            + " command 'inventory.add' version 2, this application has version 1");
-            Health health = Objects.requireNonNull(
-                    members.bean("n3", RaftHealthIndicator.class).health());
-            assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-            assertThat((String) health.getDetails().get("reason"))
-                    .startsWith("the member is parked after index ")
-                    .contains("deploy here a version that has it");
-            OldInventory parked = members.bean("n3", OldInventory.class);
-            assertThat(parked.lastKnown("a")).as("what it had applied").isZero();
-            assertThatExceptionOfType(ReadUnavailableException.class)
-                    .isThrownBy(() -> parked.available("a"))
-                    .withMessageContaining("parked");
-
-            assertThat(inventory.add("a", 1, "north")).isEqualTo(2);
-            await().atMost(DEADLINE)
-                    .until(() -> members.status("n1").peers().stream()
-                            .filter(peer -> peer.nodeId().equals("n3"))
-                            .map(PeerStatus::parked)
-                            .anyMatch(Objects::nonNull));
-
-            members.stop("n3");
-            members.runs("n3", NewBuild.class).start("n3");
-            NewInventory again = members.bean("n3", NewInventory.class);
-            assertThat(again.available("a")).isEqualTo(2);
-            assertThat(again.at("north")).isEqualTo(1);
-            assertThat(members.status("n3").parked()).isNull();
-        }
-    }
-
-    @Test
-    void whatWasAppliedStaysAllowedWhileOneMemberIsDownAndANewCommandNamesIt() {
-        try (Members members = new Members(3, directory, NewBuild.class, Members.NO_STANDBYS)) {
+    void newCommandNeedsNoMemberThatIsDown() {
+        try (Members members = new Members(3, directory, NewBuild.class)) {
             members.start();
             assertThat(accepted(() -> members.bean("n1", NewInventory.class).add("a", 1, "main")))
                     .isEqualTo(1);
@@ -191,16 +132,10 @@ class RollingUpgradeTests {
             members.startOnly("n1", "n2");
             NewInventory inventory = members.bean("n1", NewInventory.class);
             assertThat(accepted(() -> inventory.add("a", 1, "main"))).isEqualTo(2);
-            assertThatExceptionOfType(UnsupportedCommandException.class)
-                    .isThrownBy(() -> inventory.audit("ann"))
-                    .withMessageContaining("n3 has not been heard of since this member started")
-                    .satisfies(refused -> {
-                        assertThat(refused.lacking()).isEmpty();
-                        assertThat(refused.unheard()).containsExactly("n3");
-                    });
+            assertThat(accepted(() -> inventory.audit("ann"))).isEqualTo(1);
 
             members.start("n3");
-            assertThat(accepted(() -> inventory.audit("ann"))).isEqualTo(1);
+            assertThat(members.bean("n3", NewInventory.class).auditors()).isEqualTo(1);
         }
     }
 

@@ -46,8 +46,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -474,22 +472,11 @@ class ScheduledBackupsTests {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("slow")
-    void aRunThatARestoreRepeatsKeepsItsId(boolean upgraded) throws IOException {
+    void aRunThatARestoreRepeatsKeepsItsId() throws IOException {
         try (Members members = members(1).runs("n1", ReportingApplication.class)) {
-            if (upgraded) {
-                restart(members, "raftify.format.max-level=3");
-                patiently()
-                        .until(() -> !members.bean("n1", Reports.class).sent().isEmpty());
-                restart(members);
-                members.bean(members.leader(), RaftNode.class)
-                        .upgradeFormat(Duration.ofMinutes(1))
-                        .join();
-            } else {
-                members.start();
-            }
+            members.start();
             Reports first = members.bean("n1", Reports.class);
             int earlier = first.sent().size();
             patiently().until(() -> first.sent().size() > earlier + 1);

@@ -53,7 +53,7 @@ class SkippedChecksTests {
     void streamedStateWithoutADigestShowsInHealth() {
         runner.withUserConfiguration(Streamed.class).run(context -> {
             RaftHealthIndicator health =
-                    new RaftHealthIndicator(context.getBean(RaftNode.class), () -> null, () -> null);
+                    new RaftHealthIndicator(context.getBean(RaftNode.class), () -> null, () -> null, () -> null);
             assertThat(health.health().getDetails().get("checkSkipped"))
                     .asString()
                     .contains("is not compared", "digest()");

@@ -159,7 +159,7 @@ class SnapshotsOfMembersTests {
     }
 
     private static Health health(Members members) {
-        return new RaftHealthIndicator(members.bean("n1", RaftNode.class), () -> null, () -> null).health();
+        return new RaftHealthIndicator(members.bean("n1", RaftNode.class), () -> null, () -> null, () -> null).health();
     }
 
     private static long snapshot(Members members) throws Exception {

@@ -50,10 +50,9 @@ class StandbyTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, false, capped", "4, true, rejecting", "3, true, capped", "2, false, rejecting", "1, true, capped"})
-    void editedRuleAppliesFromTheSwitchAndEndsWithTheRollback(
-            int level, boolean retyped, String rule, CapturedOutput output) {
-        start("raftify.format.max-level=" + level);
+    @CsvSource({"false, capped", "true, rejecting", "true, capped", "false, rejecting"})
+    void editedRuleAppliesFromTheSwitchAndEndsWithTheRollback(boolean retyped, String rule, CapturedOutput output) {
+        start();
         queries(leader).fill(1_000, 0);
         Class<?> next = retyped ? Tills.Second.class : Tills.First.class;
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.autoconfigure.Banks.Bank;
 import io.raftify.engine.MemberFiles;
-import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
@@ -19,8 +18,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /** Real members that are restarted with other versions of a map. */
@@ -39,10 +36,9 @@ class StoredMapEvolutionTests {
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void changeThatWouldLoseDataIsRejected(int level) {
-        try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
+    @Test
+    void changeThatWouldLoseDataIsRejected() {
+        try (Members members = new Members(1, directory, Banks.App.class)) {
             openInEach(members, List.of(Banks.InHeap.class, Banks.Widened.class, Banks.Stored.class));
 
             deploy(members, "n1", Banks.ValueRenamed.class);
@@ -55,15 +51,13 @@ class StoredMapEvolutionTests {
                     .hasStackTraceContaining("'accounts' of bean 'bank'");
 
             assertThat(deploy(members, "n1", Banks.Stored.class).audit()).isEqualTo(300);
-            assertThat(members.bean("n1", RaftNode.class).formatLevel()).isEqualTo(level);
         }
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void valueGainsACollection(int level) {
-        try (Members members = new Members(1, directory, Banks.App.class, "raftify.format.max-level=" + level)) {
+    @Test
+    void valueGainsACollection() {
+        try (Members members = new Members(1, directory, Banks.App.class)) {
             openInEach(
                     members,
                     List.of(Banks.Stored.class, Banks.Tagged.class, Banks.TaggedInHeap.class, Banks.Tagged.class));
@@ -97,26 +91,6 @@ class StoredMapEvolutionTests {
                 .tables().names().stream()
                         .filter(name -> name.startsWith("map."))
                         .toList();
-    }
-
-    @Tag("slow")
-    @Test
-    void raisingTheFormatLevelKeepsTheEntries() {
-        try (Members members = new Members(1, directory, Banks.App.class)) {
-            members.with("n1", List.of("bank=" + Banks.Stored.class.getName(), "raftify.format.max-level=1"));
-            members.start("n1").getBean(Bank.class).open(100);
-            members.stop("n1");
-            Bank<?, ?> bank = deploy(members, "n1", Banks.Stored.class);
-            bank.open(100);
-            assertThat(members.bean("n1", RaftNode.class)
-                            .upgradeFormat(Duration.ofSeconds(30))
-                            .join())
-                    .isTrue();
-            bank.open(100);
-            members.stop("n1");
-
-            assertThat(deploy(members, "n1", Banks.Stored.class).audit()).isEqualTo(300);
-        }
     }
 
     @Tag("slow")

@@ -29,9 +29,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -146,14 +145,12 @@ class StoredMapModelTests {
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void membersMatchTheModel(int level) throws IOException {
+    @Test
+    void membersMatchTheModel() throws IOException {
         long seed = Long.getLong("raftify.test.seed", 1);
         System.out.println("StoredMapModelTests: -Draftify.test.seed=" + seed);
-        Random random = new Random(seed + level);
-        try (Members members = new Members(
-                3, directory, App.class, "raftify.snapshot.bytes=256KB", "raftify.format.max-level=" + level)) {
+        Random random = new Random(seed);
+        try (Members members = new Members(3, directory, App.class, "raftify.snapshot.bytes=256KB")) {
             members.start();
             for (int round = 0; round < Integer.getInteger("raftify.rounds", 12); round++) {
                 String victim = anyOf(members, random);

@@ -278,8 +278,8 @@ class TypedPropertiesTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format", "monitoring", "repair", "replay", "state", "storage.lmdb"})
-    void applicationMayOwnAKeyThatLaterBecameASection(String key, CapturedOutput output) {
+    @ValueSource(strings = {"backup", "format", "monitoring", "repair", "replay", "state", "storage.lmdb"})
+    void plainValueOfAnOptionalSectionIsAnUnknownProperty(String key, CapturedOutput output) {
         try (ConfigurableApplicationContext context = context(key + ": mine")) {
             assertThat(context.getBean(RaftNodeSettings.class).nodeId()).isEqualTo("n1");
             assertThat(context.getBean(FormatProperties.class).maxLevel()).isNull();

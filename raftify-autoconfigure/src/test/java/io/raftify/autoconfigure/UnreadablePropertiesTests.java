@@ -50,14 +50,6 @@ class UnreadablePropertiesTests {
     }
 
     @Test
-    void obsoletePropertyDoesNotStopTheStart(CapturedOutput output) {
-        runner.withPropertyValues("raftify.proposal.give-up-after=${raftify.proposal.give-up-after}")
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output.getAll()).contains("could not check the obsolete properties");
-    }
-
-    @Test
     void switchThatOnlyWarnsDoesNotStopAStartWithAot(CapturedOutput output) {
         MockEnvironment environment = new MockEnvironment().withProperty("raftify.service.enabled", "${unset}");
 

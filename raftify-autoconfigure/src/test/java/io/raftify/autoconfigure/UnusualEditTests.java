@@ -92,7 +92,7 @@ class UnusualEditTests {
     @Test
     void thirdBuildReplacesACanaryWhoseSnapshotItCannotRead() {
         start();
-        deploy(first, "shop=Counting", Members.NO_STANDBYS);
+        deploy(first, "shop=Counting");
         shop(leader).raise(1);
         assertThat(shop(first).price()).isEqualTo(2);
 

@@ -2,14 +2,11 @@ package io.raftify.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.member.FreePorts;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -89,13 +86,15 @@ class BackupPropertiesTests {
     }
 
     @Test
-    void withoutALocationTheOtherKeysMayBelongToTheApplication() {
-        ApplicationContextRunner ownKeys = member().withPropertyValues(
-                        "raftify.backup.interval=0 0 * * * *", "raftify.backup.keep=7d", "raftify.backup.s3=bucket");
+    void withoutALocationTheOtherKeysMustStillBeValid() {
+        ApplicationContextRunner withoutLocation = member().withPropertyValues("raftify.backup.location=");
 
-        ownKeys.withPropertyValues("raftify.backup.location=", "raftify.client.timeout=long")
+        withoutLocation
+                .withPropertyValues("raftify.backup.interval=1h", "raftify.client.timeout=long")
                 .run(context -> assertThat(context).hasNotFailed());
-        ownKeys.run(context -> assertThat(context).getFailure().hasStackTraceContaining("raftify.backup.interval"));
+        withoutLocation
+                .withPropertyValues("raftify.backup.interval=0 0 * * * *")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("raftify.backup.interval"));
     }
 
     @Test
@@ -157,30 +156,6 @@ class BackupPropertiesTests {
                         new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
                 .withPropertyValues("raftify.backup.location=s3://bucket", "raftify.backup.s3.endpoint=invalid")
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("2.32"));
-    }
-
-    @Test
-    void anOldSdkOnlyWarnsAsInPreview4() throws IOException {
-        // Without a context, this server answers every request with 404.
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.start();
-        try {
-            member().withClassLoader(
-                            new FilteredClassLoader("software.amazon.awssdk.services.s3.S3ServiceClientConfiguration"))
-                    .withPropertyValues(
-                            "raftify.compatibility=preview-4",
-                            "raftify.backup.location=s3://bucket",
-                            "raftify.backup.s3.endpoint=http://127.0.0.1:"
-                                    + server.getAddress().getPort(),
-                            "raftify.backup.s3.path-style=true",
-                            "raftify.backup.s3.region=us-east-1")
-                    .withSystemProperties("aws.accessKeyId=test", "aws.secretAccessKey=test")
-                    .run(context -> assertThat(
-                                    context.getBean(RaftNode.class).warnings().get("backupLocation"))
-                            .contains("2.32"));
-        } finally {
-            server.stop(0);
-        }
     }
 
     @Test

@@ -377,11 +377,11 @@ class InvokeStreamTests {
     }
 
     @Test
-    void aServerThatBehavesAsPreview3ServesOnlyUnaryCalls(@TempDir Path directory) {
-        try (StreamMember earlier = StreamMember.start(directory, Beans.class, "raftify.compatibility=preview-3");
-                RawStream stream = earlier.open();
+    void aServerWithoutStreamsServesOnlyUnaryCalls(@TempDir Path directory) {
+        try (StreamMember unary = StreamMember.start(directory, Beans.class, "raftify.service.streams=false");
+                RawStream stream = unary.open();
                 RaftClient client = new RaftClient(
-                        List.of("127.0.0.1:" + earlier.port()), InsecureChannelCredentials.create(), LONG)) {
+                        List.of("127.0.0.1:" + unary.port()), InsecureChannelCredentials.create(), LONG)) {
             assertThat(client.call("count", "")).isEqualTo("1");
             assertThat(stream.ended)
                     .succeedsWithin(Duration.ofSeconds(20))

@@ -37,7 +37,7 @@ final class Member {
 
     private static final int LONGEST_EXCERPT = 1_000;
 
-    /** Asks for JSON that does not depend on the application's Jackson settings. Earlier releases ignore it. */
+    /** Asks for JSON that does not depend on the application's Jackson settings. */
     private static final String STANDARD_JSON = "json=standard";
 
     /** Asks for such JSON only if the request fails. */

@@ -95,6 +95,11 @@ final class Migrate implements Runnable {
             raftify.out()
                     .println("Set raftify.data-dir to " + newDirectory
                             + ", and remove raftify.storage.type or set it to " + result.to() + ".");
+            if (legacy) {
+                raftify.out()
+                        .println("Check your commands for the changes of format level 4 (docs/old-data.md), and set"
+                                + " raftify.format.max-level=4 on every member for the first start.");
+            }
             raftify.out().println("Once the member has run there, never start it on " + oldDirectory + " again.");
         });
     }

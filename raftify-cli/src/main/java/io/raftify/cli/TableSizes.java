@@ -40,7 +40,6 @@ final class TableSizes {
         return sizes;
     }
 
-    /** Adds nothing for a member of a release that does not report its tables. */
     static void addToStatus(JsonNode tables, Table table) {
         if (tables.path("fileBytes").asLong(0) > 0) {
             table.row(

@@ -1,6 +1,5 @@
 package io.raftify.sample;
 
-import io.raftify.node.RaftNode;
 import io.raftify.replication.UnsupportedCommandException;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +25,8 @@ class SalesHistory {
 
     private final BoxOffice boxOffice;
 
-    /** Empty on a client. */
-    private final Optional<RaftNode> node;
-
-    SalesHistory(BoxOffice boxOffice, Optional<RaftNode> node) {
+    SalesHistory(BoxOffice boxOffice) {
         this.boxOffice = boxOffice;
-        this.node = node;
     }
 
     @GetMapping("/sales")
@@ -50,26 +45,22 @@ class SalesHistory {
                     openIfPossible();
                     return query.get();
                 })
-                .orElseThrow(
-                        () -> new ResponseStatusException(
-                                HttpStatus.SERVICE_UNAVAILABLE,
-                                "The history is not open yet. Run this version on every member, and raise the cluster's format level."))
+                .orElseThrow(() -> new ResponseStatusException(
+                        HttpStatus.SERVICE_UNAVAILABLE,
+                        "The history is not open yet. Run this version on a majority of the members."))
                 .stream()
                 .map(sale -> new Ticket(sale.ticket(), sale.show(), sale.seat(), sale.buyer()))
                 .toList();
     }
 
-    /**
-     * Called before the history is first needed. Below format level 2, the cluster may still roll back to a version without a history,
-     * which a new command would prevent. That version cannot serve clients either, so a client assumes that there is no way back to it.
-     */
+    /** Called before the history is first needed. */
     void openIfPossible() {
         try {
-            if (node.map(member -> member.formatLevel() >= 2).orElse(true) && !boxOffice.isHistoryOpen()) {
+            if (!boxOffice.isHistoryOpen()) {
                 boxOffice.openHistory();
             }
         } catch (UnsupportedCommandException heldBack) {
-            log.debug("The history opens when every member is known to have it", heldBack);
+            log.debug("The history opens when a majority of the members has it", heldBack);
         }
     }
 }

@@ -175,7 +175,7 @@ public final class ClusterWatch {
                     + switch (status.getCode()) {
                         case UNAUTHENTICATED, PERMISSION_DENIED ->
                             " (permit raftify.v1.WatchService/Watch on the members, and send the client's own credentials)";
-                        case UNIMPLEMENTED -> " (upgrade the members, and set raftify.service.enabled=true)";
+                        case UNIMPLEMENTED -> " (set raftify.service.enabled=true on the members)";
                         default -> "";
                     });
         }

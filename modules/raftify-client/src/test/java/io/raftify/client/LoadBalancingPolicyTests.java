@@ -36,7 +36,6 @@ class LoadBalancingPolicyTests {
 
     @AfterEach
     void stop() {
-        System.clearProperty("raftify.compatibility");
         NameResolverRegistry.getDefaultRegistry().deregister(name);
         first.close();
         second.close();
@@ -52,14 +51,6 @@ class LoadBalancingPolicyTests {
         Map<String, ?> roundRobin = Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())));
 
         assertThat(calledMembers(channel -> channel.defaultServiceConfig(roundRobin)))
-                .isEqualTo(2);
-    }
-
-    @Test
-    void defaultPolicyAppliesWithTheBehaviorOfPreview4() {
-        System.setProperty("raftify.compatibility", "preview-4");
-
-        assertThat(calledMembers(channel -> channel.defaultLoadBalancingPolicy("round_robin")))
                 .isEqualTo(2);
     }
 

@@ -19,7 +19,7 @@ final class BucketUpdates implements CompareAndSwapOperation {
     private static final int CONFLICTS_BEFORE_RESERVING = 2;
     private static final Duration RETRY_LIMIT = Duration.ofSeconds(10);
 
-    /** Follows the stored state of a bucket whose configuration was ever replaced. Bucket4j, and so an earlier release, ignores it. */
+    /** Follows the stored state of a bucket whose configuration was ever replaced. Bucket4j ignores it. */
     private static final byte[] RECONFIGURED = "raftify:reconfigured".getBytes(StandardCharsets.US_ASCII);
 
     interface Lifetime {

@@ -27,9 +27,7 @@ public interface FencedLock extends DistributedLock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      * @since 0.1.0
      */
-    default void limitHoldTime(Duration maxHoldTime) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support a maximum hold time.");
-    }
+    void limitHoldTime(Duration maxHoldTime);
 
     /**
      * {@linkplain Lease#onLost Registers a callback} for the current thread's lease, until the lock is finally unlocked.
@@ -37,7 +35,5 @@ public interface FencedLock extends DistributedLock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      * @since 0.1.0
      */
-    default void onLost(Runnable callback) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support callbacks.");
-    }
+    void onLost(Runnable callback);
 }

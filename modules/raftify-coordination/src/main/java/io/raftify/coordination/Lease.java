@@ -24,9 +24,7 @@ public interface Lease extends AutoCloseable {
      * @throws IllegalArgumentException if the time is not positive
      * @since 0.1.0
      */
-    default void limitHoldTime(Duration maxHoldTime) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support a maximum hold time.");
-    }
+    void limitHoldTime(Duration maxHoldTime);
 
     /**
      * Registers a callback that runs once if the lease is lost, or already was, and never after a successful {@link #close()}. It starts
@@ -35,9 +33,7 @@ public interface Lease extends AutoCloseable {
      *
      * @since 0.1.0
      */
-    default void onLost(Runnable callback) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support callbacks.");
-    }
+    void onLost(Runnable callback);
 
     /** Releases the lock. Idempotent, and never throws: a release that fails is retried in the background. */
     @Override

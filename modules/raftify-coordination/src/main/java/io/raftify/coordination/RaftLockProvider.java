@@ -43,7 +43,7 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     private final ShedLockJobs jobs;
 
     RaftLockProvider(ValueTable table, ShedLockJobs jobs) {
-        this.values = new Values(table, Space.SHEDLOCK, "ShedLock", "Use fewer lock names or shorter durations.");
+        this.values = new Values(table, Space.SHEDLOCK, "ShedLock");
         this.jobs = jobs;
     }
 

@@ -14,12 +14,7 @@ final class RaftMetadataStore implements ConcurrentMetadataStore {
     private final long retentionMillis;
 
     RaftMetadataStore(ValueTable table, @Nullable Duration retention) {
-        this.values = new Values(
-                table,
-                Space.METADATA,
-                "metadata",
-                Values.UPGRADE_ADVICE
-                        + " Until then, remove entries, or set a short raftify.coordination.metadata-store.retention.");
+        this.values = new Values(table, Space.METADATA, "metadata");
         this.retentionMillis = retention == null ? ValueSpace.NEVER : TimeUnit.MILLISECONDS.convert(retention);
     }
 

@@ -58,12 +58,7 @@ public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyMana
         super(config);
         this.table = table;
         this.clientId = origin.client() ? UUID.randomUUID().toString() : null;
-        this.values = new Values(
-                table,
-                Space.BUCKETS,
-                "bucket",
-                Values.UPGRADE_ADVICE
-                        + " Until then, use fewer keys, or lower raftify.coordination.bucket4j.keep-after-refill.");
+        this.values = new Values(table, Space.BUCKETS, "bucket");
     }
 
     /**

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * version affects how the log is applied.
  *
  * <p>From format level 3, metadata and buckets are on disk. Those of an upgraded cluster move there a few per command, and each key
- * is in one place at a time. Below that level the other fields keep their initial values, so earlier releases skip them in a snapshot.
+ * is in one place at a time. Old entries below that level use only the heap.
  */
 @LibraryBean
 class ValueTable {
 
     static final long RESERVATION_MILLIS = 250;
 
-    /** Changes no value. It is a write because a further command would be rejected while a member runs an earlier release. */
+    /** Changes no value. It is a write, so that the table needs no further command. */
     static final Write SWEEP = new Write(Space.BUCKETS, Operation.SWAP, "", null, null, 0);
 
     private static final int ROWS_PER_WRITE = 4;
@@ -68,8 +68,8 @@ class ValueTable {
             long ttlMillis) {
 
         /**
-         * Many clients share a proposer, so a client that reserves a bucket puts its id and a space before the expected Base64. That
-         * counts from format level 3; below it, the member removes the id before it proposes the write.
+         * Many clients share a proposer, so a client that reserves a bucket puts its id and a space before the expected Base64. In
+         * old entries below format level 3, the id has no such meaning.
          */
         @Nullable String client() {
             if (space != Space.BUCKETS || operation != Operation.SWAP_OR_RESERVE || expected == null) {
@@ -177,7 +177,7 @@ class ValueTable {
         return new StoredValues(storedRows, storedExpiries, expiryCursor);
     }
 
-    /** At format level 3, whether rows are still in the heap, or writes have not kept up with expiry. */
+    /** Whether rows are still in the heap, or writes have not kept up with expiry. */
     @ReplicatedQuery(ReadConsistency.LOCAL)
     public boolean needsSweep() {
         return stored().mayHaveExpired(clock.millis() - SWEEP_DELAY_MILLIS)

@@ -12,19 +12,15 @@ import org.jspecify.annotations.Nullable;
 final class Values {
 
     static final int MAX_VALUE_LENGTH = 16_384;
-    static final String UPGRADE_ADVICE =
-            "Run 'raftify upgrade': from format level 3 the table is on disk, without this limit.";
 
     private final ValueTable table;
     private final Space space;
     private final String description;
-    private final String adviceWhenFull;
 
-    Values(ValueTable table, Space space, String description, String adviceWhenFull) {
+    Values(ValueTable table, Space space, String description) {
         this.table = table;
         this.space = space;
         this.description = description;
-        this.adviceWhenFull = adviceWhenFull;
     }
 
     @Nullable String get(String key) {
@@ -38,9 +34,10 @@ final class Values {
     Result write(Operation operation, String key, @Nullable String expected, @Nullable String value, long ttlMillis) {
         Result result = table.apply(new Write(space, operation, checkKey(key), expected, value, ttlMillis), null);
         if (result.status() == Status.FULL) {
+            // Only the table of ShedLock is in the heap, and has this limit.
             throw new OverloadedException("The " + description + " key '" + Arguments.printable(key)
                     + "' was not stored: the table is at its limit of " + ValueSpace.MAX_ENTRIES + " entries or "
-                    + ValueSpace.MAX_CHARACTERS + " characters. " + adviceWhenFull);
+                    + ValueSpace.MAX_CHARACTERS + " characters. Use fewer lock names or shorter durations.");
         }
         return result;
     }

@@ -27,18 +27,20 @@ import org.junit.jupiter.api.Test;
         properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s"})
 class ClientExpiryTests {
 
-    private static void assertStaysUnknown(RaftCluster cluster, Consumer<Tally> forget) {
+    private static void assertStaysUnknown(RaftCluster cluster, boolean inSession, Consumer<Tally> forget) {
         RaftClusterClient client = cluster.client();
         Tally tally = client.bean(Tally.class);
         Tally other = cluster.client().bean(Tally.class);
         tally.add(null).join();
         other.add(null).join();
-        // The first call of a command uses no session.
-        tally.addSoon();
+        if (inSession) {
+            // The first call of a command uses no session.
+            tally.addSoon();
+        }
         client.loseResponses(1, 0);
         OutcomeUnknownException unknown = catchThrowableOfType(OutcomeUnknownException.class, tally::addSoon);
         cluster.heal();
-        assertThat(tally.count()).isEqualTo(4);
+        assertThat(tally.count()).isEqualTo(inSession ? 4 : 3);
 
         forget.accept(other);
         long count = other.add(null).join();
@@ -51,7 +53,7 @@ class ClientExpiryTests {
 
     @Test
     void afterItsSessionHasExpired(RaftCluster cluster) {
-        assertStaysUnknown(cluster, other -> cluster.advance(Duration.ofDays(2)));
+        assertStaysUnknown(cluster, true, other -> cluster.advance(Duration.ofDays(2)));
     }
 
     @Nested
@@ -59,13 +61,13 @@ class ClientExpiryTests {
             nodes = 1,
             classes = {Tally.class, TestApplication.class},
             timeout = "120s",
-            properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s", "raftify.format.max-level=3"})
+            properties = {"raftify.determinism.check=off", "raftify.client.timeout=60s"})
     class WithoutSessions {
 
         @Test
         void afterItsKeyWasEvicted(RaftCluster cluster) {
             KeyPolicy small = new KeyPolicy(Duration.ofDays(1), Duration.ZERO, 64 << 10);
-            assertStaysUnknown(cluster, other -> {
+            assertStaysUnknown(cluster, false, other -> {
                 cluster.leader()
                         .bean(RaftNode.class)
                         .setKeyPolicy(small, TestApplication.MINUTE)

@@ -1,6 +1,7 @@
 package io.raftify.coordination;
 
 import io.raftify.annotation.CommandContext;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.UUID;
@@ -21,5 +22,20 @@ record FixedContext(long index, long term, Instant time, String proposer) implem
     @Override
     public String commandId() {
         return Long.toString(index);
+    }
+
+    @Override
+    public void publish(Object event) {
+        throw new AssertionError("Unexpected event: " + event);
+    }
+
+    @Override
+    public void schedule(String task, String key, Duration delay) {
+        throw new AssertionError("Unexpected timer: " + task);
+    }
+
+    @Override
+    public boolean cancel(String task, String key) {
+        throw new AssertionError("Unexpected cancellation: " + task);
     }
 }

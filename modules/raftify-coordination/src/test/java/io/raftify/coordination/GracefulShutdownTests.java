@@ -130,17 +130,9 @@ class GracefulShutdownTests {
         assertServedAfter(Duration.ofSeconds(3));
     }
 
-    @Test
-    void waitersUseAllOfTheDrainAsInPreview3() throws Exception {
-        assertServedAfter(
-                Duration.ofSeconds(5),
-                "--raftify.compatibility=preview-3",
-                "--spring.lifecycle.timeout-per-shutdown-phase=12s");
-    }
-
     /** One request holds a lock until the shutdown has lasted for the given time, and two others wait for that. */
-    private void assertServedAfter(Duration hold, String... arguments) throws Exception {
-        try (ConfigurableApplicationContext context = start(WebWithDrainTime.class, arguments)) {
+    private void assertServedAfter(Duration hold) throws Exception {
+        try (ConfigurableApplicationContext context = start(WebWithDrainTime.class)) {
             RaftLocks locks = context.getBean(RaftLocks.class);
             StateWatch watch = context.getBean(StateWatch.class);
             LockTable table = context.getBean(LockTable.class);

@@ -8,7 +8,6 @@ import io.raftify.coordination.ValueTable.Operation;
 import io.raftify.coordination.ValueTable.Space;
 import io.raftify.coordination.ValueTable.Write;
 import io.raftify.node.OverloadedException;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,7 +42,7 @@ class ValueTableTests {
         now = now.plus(Duration.ofDays(2));
         assertThatThrownBy(() -> store.putIfAbsent("extra", "value"))
                 .isInstanceOf(OverloadedException.class)
-                .hasMessageContainingAll("100000 entries", "raftify upgrade", "retention");
+                .hasMessageContaining("100000 entries");
         assertThatThrownBy(() -> new RaftMetadataStore(table, Duration.ofDays(3)).put("extra", "value"))
                 .isInstanceOf(OverloadedException.class);
         assertThat(store.replace("key0", "value", "newer")).isTrue();
@@ -64,21 +63,6 @@ class ValueTableTests {
         assertThat(swap("n1", Operation.SWAP_OR_RESERVE, "near a", "c")).isFalse();
         assertThat(swap("n2", Operation.SWAP_OR_RESERVE, "far a", "b")).isTrue();
         assertThat(swap("n1", Operation.SWAP, "b", "c")).isTrue();
-    }
-
-    @Test
-    void belowLevel3TheMemberRemovesTheIdOfAClient() throws Exception {
-        Write write = new Write(Space.BUCKETS, Operation.SWAP_OR_RESERVE, "key", "client a", "b", 1_000);
-        ClientAccess access = new ClientAccess(new LockTable((owner, status) -> {}), () -> level);
-        Method apply = ValueTable.class.getMethod("apply", Write.class, CommandContext.class);
-        @Nullable Object[] arguments = {write, null};
-
-        level = 3;
-        assertThat(access.accept(apply, arguments)).isNull();
-        assertThat(arguments[0]).isEqualTo(write);
-        level = 2;
-        assertThat(access.accept(apply, arguments)).isNull();
-        assertThat(arguments[0]).isEqualTo(new Write(Space.BUCKETS, Operation.SWAP_OR_RESERVE, "key", "a", "b", 1_000));
     }
 
     @Test

@@ -24,17 +24,17 @@ public record Attempt(String id, long term) {
     /**
      * Greater for each later effect of the same key, and of the same task if that is {@linkplain LeaderEffect#ordered ordered}. A receiver
      * that refuses every position below the last one that it accepted thereby fences a former leader. The effect should then throw, because
-     * a new cluster has lower positions too. From format level 3 on, all attempts of an effect have the same position, until an operator
+     * a new cluster has lower positions too. All attempts of an effect have the same position, until an operator
      * retries its dead letter.
      *
-     * @throws IllegalStateException if this attempt was created by the constructor, or its task is ordered and the format level is below 3
+     * @throws IllegalStateException if this attempt was created by the constructor, or without a position
      * @since 0.1.0
      */
     public long position() {
         long position = AttemptDetails.of(this).position();
         if (position < 0) {
             throw new IllegalStateException(
-                    "This attempt has no position: an ordered task has positions from format level 3 on. Run 'raftify upgrade'.");
+                    "This attempt has no position, because Attempt.of received a negative one. Pass zero or more.");
         }
         return position;
     }

@@ -51,9 +51,7 @@ public interface CommandContext {
      *
      * @param event any object; the mutable state that it references is copied when the command ends
      */
-    default void publish(Object event) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support events.");
-    }
+    void publish(Object event);
 
     /**
      * Schedules a {@link ReplicatedTimer} or {@link LeaderEffect}, replacing a pending one with the same task and key. Like a state
@@ -63,11 +61,9 @@ public interface CommandContext {
      * @param key passed to the handler; at most 256 bytes in UTF-8
      * @param delay from {@link #time()}, rounded up to milliseconds; zero to 1,000 years. For a point in time, use {@link #scheduleAt}
      * @throws IllegalArgumentException if the task has no handler, or the key or delay is out of bounds
-     * @throws IllegalStateException if this command has changed 200,000 timers and effects or, below format level 3, 100,000 are pending
+     * @throws IllegalStateException if this command has changed 200,000 timers and effects
      */
-    default void schedule(String task, String key, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support timers.");
-    }
+    void schedule(String task, String key, Duration delay);
 
     /**
      * Like {@link #schedule}, for a point in cluster time. A time in the past means now.
@@ -90,7 +86,5 @@ public interface CommandContext {
      * @return whether it was pending
      * @throws IllegalArgumentException if the task has no handler
      */
-    default boolean cancel(String task, String key) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support timers.");
-    }
+    boolean cancel(String task, String key);
 }

@@ -13,8 +13,8 @@ import java.lang.annotation.Target;
  * arguments is rejected.
  *
  * <p>Beside it every call has an id of its own, by which the library's own repetitions are recognised; this one is for
- * repetitions that come from outside. Keys are kept as the {@code KeyPolicy} says, by default for a day; at format level 1
- * only the newest 100,000 of all commands together. After that, the same key is a new call. A call whose key is
+ * repetitions that come from outside. Keys are kept as the {@code KeyPolicy} says, by default for a day.
+ * After that, the same key is a new call. A call whose key is
  * {@code null} is always new. The key of a command that is called by a command is not looked at.
  *
  * <p>A retry still matches on a build in which an argument has gained a field that is null. The very first command of a

@@ -47,15 +47,15 @@ public @interface LeaderEffect {
 
     /**
      * Whether the effects run one at a time, in the order in which they became due: without a delay, the order of the {@code schedule}
-     * calls in the log. An effect that fails holds back the later ones. Needs format level 3.
+     * calls in the log. An effect that fails holds back the later ones.
      *
      * @since 0.1.0
      */
     boolean ordered() default false;
 
     /**
-     * After this many failed attempts, an effect becomes a dead letter, which waits for an operator. By default there is no limit. Needs
-     * format level 3. May contain placeholders.
+     * After this many failed attempts, an effect becomes a dead letter, which waits for an operator. By default there is no limit.
+     * May contain placeholders.
      *
      * @since 0.1.0
      */
@@ -63,7 +63,7 @@ public @interface LeaderEffect {
 
     /**
      * Makes the task recurring, with a cron expression in the syntax of Spring's {@code @Scheduled}; {@code "-"} turns it off. The key of
-     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter. Needs format level 3.
+     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter.
      * May contain placeholders.
      *
      * @since 0.1.0

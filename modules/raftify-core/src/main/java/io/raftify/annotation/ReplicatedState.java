@@ -51,11 +51,8 @@ public @interface ReplicatedState {
 
     /**
      * Whether this field is rolled back when a command of a migrated log is replayed and throws. It has no effect on new
-     * commands: an atomic command rolls back every field, and any other command none.
-     *
-     * @deprecated declare the commands that need a rollback {@link ReplicatedCommand#atomic() atomic}, or set
-     *     {@code raftify.proposal.atomic}
+     * commands: an atomic command rolls back every field, and any other command none. Set it to false only to open data of preview 1 whose
+     * application did so; see docs/old-data.md.
      */
-    @Deprecated
     boolean rollback() default true;
 }

@@ -35,7 +35,7 @@ public @interface ReplicatedTimer {
 
     /**
      * Makes the task recurring, with a cron expression in the syntax of Spring's {@code @Scheduled}; {@code "-"} turns it off. The key of
-     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter. Needs format level 3.
+     * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter.
      * May contain placeholders.
      *
      * @since 0.1.0

@@ -2,7 +2,7 @@ package io.raftify.node;
 
 /**
  * Names a call by what its caller knows it by, so that the same call made twice, by whomever, is applied once. Kept as the
- * {@link KeyPolicy} says; at format level 1 for a day, or until there are 100,000 newer keys.
+ * {@link KeyPolicy} says.
  *
  * @param name equal for equal calls, at most 64 bytes
  * @param form how the arguments were written; those of different forms are not compared

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The limits on idempotency keys and their use, as one member sees them. The counters cover the entries that it has applied since
  * it started.
  *
- * @param policy null at format level 1, whose limits are fixed, and while the member is not running
+ * @param policy null while the member is not running, or still replays entries of format level 1
  * @param capacity how many keys fit
  * @param resultBytes the size of the retained results
  * @param rejectedCalls calls that were rejected because no key was old enough to evict

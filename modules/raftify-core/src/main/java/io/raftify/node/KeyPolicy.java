@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How long a cluster retains idempotency keys, from format level 2 on.
+ * How long a cluster retains idempotency keys.
  *
  * <p>An expired key and its result stay on disk until a log entry removes them. Each command removes one, so that the
  * first writes after a pause are not slowed down. The leader removes the rest with entries of its own, at up to 10,000

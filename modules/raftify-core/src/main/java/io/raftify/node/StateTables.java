@@ -61,7 +61,7 @@ public interface StateTables {
     }
 
     /**
-     * Whether a snapshot taken now includes the tables. If not, as at format level 1, they are kept in the heap, and the state
+     * Whether a snapshot taken now includes the tables. If not, as for old entries of format level 1, they are kept in the heap, and the state
      * machine must write their content to its own snapshot.
      */
     boolean isDurable();

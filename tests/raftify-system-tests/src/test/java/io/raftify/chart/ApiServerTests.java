@@ -165,8 +165,8 @@ class ApiServerTests {
     }
 
     @Test
-    void upgradesAnInstallationOfPreview4WhosePodsStillFindTheirFiles() throws Exception {
-        Path archive = work.resolve("preview-4.tgz");
+    void upgradesAnInstallationOfTheLastReleaseWhosePodsStillFindTheirFiles() throws Exception {
+        Path archive = work.resolve("last-release.tgz");
         Processes.run(
                         new ProcessBuilder(
                                 "git",
@@ -175,20 +175,23 @@ class ApiServerTests {
                                 "archive",
                                 "--prefix=raftify/",
                                 "--output=" + archive,
-                                "85fef847:charts/raftify"),
+                                "69fa434e:charts/raftify"),
                         TIMEOUT)
                 .successfully();
         ProcessBuilder install = Release.helm(List.of("install", "earlier"), "--set=tls=secret,clients.enabled=true");
         Collections.replaceAll(install.command(), Release.CHART.toString(), archive.toString());
         helm(install);
         JsonNode files = get("configmap/earlier").path("data");
+        String settings = Release.settings(get("statefulset/earlier").at("/spec/template"));
 
         helm(Release.helm(List.of("upgrade", "earlier"), "--reuse-values"));
 
-        assertThat(get("configmap/earlier").path("data").properties()).containsAll(files.properties());
+        JsonNode upgraded = get("configmap/earlier").path("data");
+        for (String file : List.of("dns.security", "earlier-0.yml", "earlier-1.yml", "earlier-2.yml")) {
+            assertThat(upgraded.required(file)).isEqualTo(files.required(file));
+        }
         JsonNode template = get("statefulset/earlier").at("/spec/template");
-        assertThat(Release.settings(template))
-                .isEqualTo(files.path("members.yml").asString());
+        assertThat(Release.settings(template)).isEqualTo(settings);
         assertThat(template.at("/spec/containers/0/readinessProbe/failureThreshold")
                         .asInt())
                 .isEqualTo(4);

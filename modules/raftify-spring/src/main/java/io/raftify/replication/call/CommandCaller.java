@@ -268,9 +268,7 @@ public final class CommandCaller implements TaskProposer {
             }
             boolean unknown = why instanceof OutcomeUnknownException;
             ended(unknown ? Outcome.UNKNOWN : Outcome.REJECTED, why);
-            return unknown
-                    ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why)
-                    : OutcomeResolver.adapt(why);
+            return unknown ? outcomes.unknown(method.toString(), (OutcomeUnknownException) why) : why;
         }
 
         /** On the caller's thread, or beside the member's: those have commands to apply. */

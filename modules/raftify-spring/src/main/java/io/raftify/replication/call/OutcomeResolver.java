@@ -1,9 +1,7 @@
 package io.raftify.replication.call;
 
 import io.raftify.node.OutcomeUnknownException;
-import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.IdempotencyKeyReusedException;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.StateGate;
@@ -40,14 +38,6 @@ public final class OutcomeResolver {
         this.reader = reader;
     }
 
-    /** Converts the exception for a reused key to its deprecated subclass, so that handlers of either type catch it. */
-    @SuppressWarnings("deprecation")
-    static RuntimeException adapt(RuntimeException failure) {
-        return failure instanceof io.raftify.node.IdempotencyKeyReusedException
-                ? new IdempotencyKeyReusedException(String.valueOf(failure.getMessage()))
-                : failure;
-    }
-
     public @Nullable Object resolve(String commandId) throws Exception {
         if (gate.inside() != StateGate.Inside.NOTHING) {
             throw new IllegalStateException("What became of command " + commandId + " was asked inside a command or a"
@@ -67,8 +57,6 @@ public final class OutcomeResolver {
             answer = Waiting.await(member.resolve(commandId, timeout), timeout, OutcomeUnknownException::new);
         } catch (OutcomeUnknownException notNow) {
             throw unknown("command " + commandId, notNow);
-        } catch (ProposalRejectedException rejected) {
-            throw adapt(rejected);
         }
         CommandOutcome outcome = OutcomeReader.parse(answer, SessionPosition.current());
         BeanCatalog.Target target = catalog.command(outcome.getCommand());

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.raftify.client.Protocol;
 import io.raftify.client.wire.Failure;
 import io.raftify.node.DiskFullException;
+import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.NoLeaderException;
 import io.raftify.node.NodeStoppedException;
 import io.raftify.node.OutcomeUnknownException;
@@ -11,7 +12,6 @@ import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.ProposalTooLargeException;
 import io.raftify.node.ReadUnavailableException;
-import io.raftify.replication.IdempotencyKeyReusedException;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.UnsupportedCommandException;
 import java.util.List;
@@ -50,8 +50,6 @@ final class Failures {
         };
     }
 
-    @SuppressWarnings(
-            "deprecation") // Members throw the deprecated subclass too, so that handlers of either type catch it.
     private static RuntimeException rejection(RemoteMethod method, String type, String message) {
         if (type.equals(Protocol.UNSUPPORTED_ARGUMENT)) {
             return new UnsupportedArgumentException(new IllegalArgumentException(message));
