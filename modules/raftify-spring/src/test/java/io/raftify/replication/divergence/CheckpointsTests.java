@@ -5,39 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
-import io.raftify.replication.wire.Checkpoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CheckpointsTests {
 
-    private final Divergence divergence = new Divergence(reason -> {}, () -> {});
-    private final Checkpoints checkpoints = checkpoints(divergence);
+    private final Checkpoints checkpoints = checkpoints();
 
-    private static Checkpoints checkpoints(Divergence divergence) {
+    private static Checkpoints checkpoints() {
         ApplicationState state = new ApplicationState(new CborFormat());
         state.begin(List.of());
-        return new Checkpoints(new StateDigests(state), divergence, Runnable::run);
+        return new Checkpoints(new StateDigests(state), Runnable::run);
     }
 
-    private static List<Long> taken(Divergence divergence) {
-        return divergence.digests().getCheckpointsList().stream()
-                .map(Checkpoint::getIndex)
-                .toList();
+    /** Applies the entries, and returns those after which digests were taken. */
+    private static List<Long> taken(Checkpoints checkpoints, long... indexes) {
+        List<Long> taken = new ArrayList<>();
+        for (long index : indexes) {
+            checkpoints.applied(index, (at, fields) -> taken.add(at));
+        }
+        return taken;
     }
 
     @Test
-    void oneIsTakenAfterTheFirstEntryOfEveryThousandThatReachesTheBeansAndTheNewestFourAreKept() {
-        for (long index : new long[] {1, 999, 1_003, 1_999, 2_000, 2_001, 3_500, 4_000, 5_000}) {
-            checkpoints.applied(index);
-        }
-
-        assertThat(taken(divergence)).containsExactly(2_000L, 3_500L, 4_000L, 5_000L);
+    void oneIsTakenAfterTheFirstEntryOfEveryThousandThatReachesTheBeans() {
+        assertThat(taken(checkpoints, 1, 999, 1_003, 1_999, 2_000, 2_001, 3_500, 4_000, 5_000))
+                .containsExactly(1_003L, 2_000L, 3_500L, 4_000L, 5_000L);
     }
 
     @Test
@@ -50,17 +49,14 @@ class CheckpointsTests {
 
     @Test
     void aRestoredMemberTakesThemAfterTheSameEntries() throws IOException {
-        checkpoints.applied(7_000);
-        Divergence ofTheRestored = new Divergence(reason -> {}, () -> {});
-        Checkpoints restored = checkpoints(ofTheRestored);
+        assertThat(taken(checkpoints, 7_000)).containsExactly(7_000L);
+        Checkpoints restored = checkpoints();
 
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         checkpoints.write(new DataOutputStream(bytes));
         restored.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())))
                 .run();
-        restored.applied(7_999);
-        restored.applied(8_000);
 
-        assertThat(taken(ofTheRestored)).containsExactly(8_000L);
+        assertThat(taken(restored, 7_999, 8_000)).containsExactly(8_000L);
     }
 }

@@ -10,7 +10,6 @@ import io.raftify.replication.deploy.Exposures;
 import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.isolation.StateExits;
 import io.raftify.replication.model.StateGate;
-import io.raftify.replication.support.Compatibility;
 import io.raftify.testing.Processes;
 import java.lang.ref.Reference;
 import java.time.Duration;
@@ -80,8 +79,8 @@ class EventBacklogTests {
 
         private final List<byte[]> liveData = new ArrayList<>();
         private final StateGate gate = new StateGate();
-        private final StateExits exits = new StateExits(gate, Compatibility.PREVIEW_5);
-        private final AfterApply target = new AfterApply(gate, exits, Compatibility.PREVIEW_5);
+        private final StateExits exits = new StateExits(gate);
+        private final AfterApply target = new AfterApply(gate, exits);
         private final HeldEvents held = new HeldEvents(target, exits, gate.exposure());
         private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes.Event;
 import io.raftify.replication.encoding.exact.InexactValues;
-import io.raftify.replication.support.Compatibility;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -132,7 +131,7 @@ class EventCodecTests {
         headers.put("To", "ann");
         InexactValues inexact = new InexactValues();
 
-        assertThat(read(new EventCodec(inexact, Compatibility.PREVIEW_5).write(new Mail(headers)), Mail.class))
+        assertThat(read(new EventCodec(inexact).write(new Mail(headers)), Mail.class))
                 .isEqualTo(new Mail(Map.of("To", "ann")));
         assertThat(inexact.warning()).contains("Mail.headers would no longer ignore the case");
     }
@@ -143,7 +142,7 @@ class EventCodecTests {
     void mapThatItsEnumKeysReorderIsNamed() {
         Map<DayOfWeek, Integer> byDay = new LinkedHashMap<>(Map.of(DayOfWeek.SUNDAY, 7));
         InexactValues inexact = new InexactValues();
-        EventCodec codec = new EventCodec(inexact, Compatibility.PREVIEW_5);
+        EventCodec codec = new EventCodec(inexact);
         codec.write(new Hours(byDay));
         assertThat(inexact.warning()).isNull();
 
@@ -157,7 +156,7 @@ class EventCodecTests {
     @Test
     void lostSortingIsNamedIfAListenerCouldAdd() {
         InexactValues inexact = new InexactValues();
-        EventCodec codec = new EventCodec(inexact, Compatibility.PREVIEW_5);
+        EventCodec codec = new EventCodec(inexact);
         codec.write(new Days(Collections.unmodifiableSet(EnumSet.of(DayOfWeek.FRIDAY))));
         assertThat(inexact.warning()).isNull();
 

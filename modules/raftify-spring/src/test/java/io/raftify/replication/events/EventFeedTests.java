@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.client.wire.Changes;
 import io.raftify.client.wire.WatchRequest;
-import io.raftify.replication.support.Compatibility;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,8 +28,7 @@ class EventFeedTests {
             event -> {
                 copies.incrementAndGet();
                 return event;
-            },
-            Compatibility.PREVIEW_5);
+            });
     private long index;
 
     private EventFeed.Cursor open(WatchRequest request) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftify.replication.UnsupportedArgumentException;
-import io.raftify.replication.support.Compatibility;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.util.List;
@@ -23,7 +22,7 @@ class JsonArgumentsTests {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final JsonArguments reader = new JsonArguments(JSON, Compatibility.PREVIEW_4);
+    private final JsonArguments reader = new JsonArguments(JSON);
 
     record Line(String sku, Integer quantity, BigDecimal price) {}
 

@@ -12,7 +12,6 @@ import io.raftify.replication.TypePositions.Refused;
 import io.raftify.replication.encoding.schema.WrittenForms;
 import io.raftify.replication.json.JsonResults;
 import io.raftify.replication.outcome.ExceptionFields;
-import io.raftify.replication.support.Compatibility;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -188,7 +187,7 @@ class OpenTypesTests {
         assertThat(WrittenForms.ofEntry(List.of(Offer.class), "other"))
                 .isEqualTo(WrittenForms.hash("(one of {Coupon: {}})"));
         assertThat(ExceptionFields.write(new RuleException(), 4)).isEmpty();
-        assertThat(new JsonResults(new JsonMapper(), Compatibility.PREVIEW_5)
+        assertThat(new JsonResults(new JsonMapper())
                         .write(Tariff.class.getDeclaredMethod("rule"), Tariff.class, new Flat(7)))
                 .isEqualTo("{\"cents\":7}");
     }

@@ -2,7 +2,6 @@ package io.raftify.replication.encoding.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.hash.TreeHash;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
@@ -81,7 +80,7 @@ class StableSetsTests {
 
         assertThat(stable(hall())).isEqualTo(stable(hall()));
         Hall copy = copy(hall());
-        assertThat(ValueChecks.differOnlyInOrder(hall(), copy)).isTrue();
+        assertThat(copy).usingRecursiveComparison().ignoringCollectionOrder().isEqualTo(hall());
     }
 
     /** The first hash of a replay record depends only on which bytes a result has. */
