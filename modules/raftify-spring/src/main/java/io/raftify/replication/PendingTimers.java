@@ -44,7 +44,7 @@ public final class PendingTimers {
      * One pending timer or effect.
      *
      * @param index the log entry that scheduled it
-     * @param failures the failed attempts; below format level 3, only those on this member
+     * @param failures the failed attempts
      */
     public record Row(String task, String key, Kind kind, Instant due, long index, int failures) {}
 
@@ -232,7 +232,7 @@ public final class PendingTimers {
 
     /**
      * Runs an effect that has failed again without its backoff. A dead letter keeps its id, joins the end of the queue and gets all its
-     * attempts back. This and the next four methods are commands, and throw a {@link RaftException} like any other, or below format level 3.
+     * attempts back. This and the next four methods are commands, and throw a {@link RaftException} like any other.
      *
      * @return false if the key has no effect that has failed
      * @throws IllegalArgumentException if the task has no handler

@@ -2,7 +2,7 @@ package io.raftify.replication;
 
 /**
  * Declared as a bean, says that a command was removed from the application on purpose. The bean is required if the name has
- * pending timers or effects, or if the cluster runs without standbys. In those cases, a build that lacks both the command
+ * pending timers or effects. In that case, a build that lacks both the command
  * and this bean parks instead of restoring a snapshot in which the command was applied. Otherwise the bean is optional.
  *
  * <p>Remove a command's method only when no entry of it can be left in any member's log: after every member has written

@@ -98,7 +98,7 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
 
     /**
      * Scans the map for entries that cannot be read, because a constructor of the key or value has come to reject what is stored. Reading
-     * such an entry throws {@link IllegalStateException}. From format level 3 on, {@code put} and {@code remove} replace it, and return
+     * such an entry throws {@link IllegalStateException}. The methods {@code put} and {@code remove} replace it, and return
      * null as its previous value.
      *
      * @return a lazy stream in key order; the map may change while it is consumed

@@ -211,30 +211,6 @@ class AdviceOfHelpersTests {
                 Checker.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(classes = {OwnMessage.class, RetriedLookup.class, TransactionalLookup.class})
-    void aChangedRuleMayDifferOnPreview5(Class<?> step) {
-        assertMayDifferOnPreview5(step, true);
-    }
-
-    @ParameterizedTest
-    @ValueSource(classes = {GeneratedMessage.class, OwnException.class, PlainLookup.class})
-    void anUnchangedRuleDoesNotDifferOnPreview5(Class<?> step) {
-        assertMayDifferOnPreview5(step, false);
-    }
-
-    private static void assertMayDifferOnPreview5(Class<?> step, boolean expected) {
-        with(
-                context -> assertThat(
-                                context.getBean(ReplicatedBeans.class).parts().mayDifferOnPreview5())
-                        .isEqualTo(expected),
-                NestedAdviceTests.Validating.class,
-                NestedAdviceTests.Resilient.class,
-                NestedAdviceTests.EmptyPool.class,
-                Steps.class,
-                step);
-    }
-
     private static Referee.Logged entryWith(LeaderNote.Builder note) {
         return new Referee.Logged(1, 1, true, note.build().toByteString().asReadOnlyByteBuffer());
     }
@@ -253,83 +229,6 @@ class AdviceOfHelpersTests {
                 NestedAdviceTests.EmptyPool.class,
                 BoxOffice.class,
                 Seats.class);
-    }
-
-    abstract static class Step {
-        public abstract int take();
-    }
-
-    static class Steps {
-        @ReplicatedState
-        private int total;
-
-        @Autowired
-        private Step step;
-
-        @ReplicatedCommand("steps.take")
-        public int take() {
-            total += step.take();
-            return total;
-        }
-    }
-
-    @Validated
-    static class OwnMessage extends Step {
-        @Override
-        public int take() {
-            throw invalid();
-        }
-
-        private static ConstraintViolationException invalid() {
-            return new ConstraintViolationException("E42", Set.of());
-        }
-    }
-
-    @Validated
-    static class GeneratedMessage extends Step {
-        @Override
-        @Retryable
-        @Transactional
-        public int take() {
-            throw new ConstraintViolationException(Set.of());
-        }
-    }
-
-    @Validated
-    static class OwnException extends Step {
-        @Override
-        public int take() {
-            throw new InvalidStepException();
-        }
-    }
-
-    static class InvalidStepException extends ConstraintViolationException {
-        private static final long serialVersionUID = 1;
-
-        InvalidStepException() {
-            super("E42", Set.of());
-        }
-    }
-
-    static class PlainLookup extends Step {
-        @Autowired
-        private ApplicationContext context;
-
-        @Override
-        public int take() {
-            return context.getBean(Integer.class);
-        }
-    }
-
-    @Retryable
-    static class RetriedLookup extends PlainLookup {}
-
-    static class TransactionalLookup extends PlainLookup {
-        @Override
-        @Transactional
-        public int take() {
-            return super.take() + 1;
-        }
     }
 
     /** Gives a wrong text if two threads write at once. */

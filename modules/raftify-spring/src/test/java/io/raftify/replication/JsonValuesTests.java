@@ -264,9 +264,9 @@ class JsonValuesTests {
         return "jsonValuesTests.Bank." + method;
     }
 
-    private static void call(JsonMapper application, ThrowingConsumer<JsonCalls> test) {
+    private static void call(JsonMapper application, ThrowingConsumer<JsonCaller> test) {
         context(Bank.class)
                 .run(context ->
-                        test.accept(new JsonCalls(context.getBean(ReplicatedBeans.class), context, application)));
+                        test.accept(new JsonCaller(context, application)));
     }
 }

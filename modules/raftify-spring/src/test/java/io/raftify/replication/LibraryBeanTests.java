@@ -176,7 +176,7 @@ class LibraryBeanTests {
     @Test
     void remoteClientsAndTheAtomicPropertyDoNotReachIt() {
         runner.withPropertyValues("raftify.proposal.atomic=true").run(context -> {
-            JsonCalls remote = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper());
+            JsonCaller remote = new JsonCaller(context, new JsonMapper());
             assertThatThrownBy(() -> remote.command("latch.lock", "", "")).hasMessageContaining("no command");
             assertThatThrownBy(() -> remote.query("latch.isLocked", "")).hasMessageContaining("no query");
 

@@ -131,7 +131,7 @@ class ReactiveResultTests extends CallSuite {
     @MemberOnly
     void remoteCallsGetTheValueAndKeepTheirKey() {
         runner.run(context -> {
-            JsonCalls calls = new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper());
+            JsonCaller calls = new JsonCaller(context, new JsonMapper());
 
             assertThat(calls.command("deposit", "[2]", "key")).isEqualTo("2");
             assertThat(calls.command("deposit", "[2]", "key")).isEqualTo("2");

@@ -150,23 +150,23 @@ class SealedJsonTests {
         });
     }
 
-    private static void assertEchoes(JsonCalls calls, String command, String json) throws Exception {
+    private static void assertEchoes(JsonCaller calls, String command, String json) throws Exception {
         assertThat(call(calls, command, json)).isEqualTo(json);
     }
 
-    private static void assertRejected(JsonCalls calls, String command, String json, String reason) {
+    private static void assertRejected(JsonCaller calls, String command, String json, String reason) {
         assertThatThrownBy(() -> call(calls, command, json), json)
                 .isInstanceOf(UnsupportedArgumentException.class)
                 .hasMessageContaining(reason);
     }
 
-    private static String call(JsonCalls calls, String command, String json) throws Exception {
+    private static String call(JsonCaller calls, String command, String json) throws Exception {
         return calls.command(command, "[" + json.replace('\'', '"') + "]", "").replace('"', '\'');
     }
 
-    private static void run(ThrowingConsumer<JsonCalls> test) {
+    private static void run(ThrowingConsumer<JsonCaller> test) {
         context(Echo.class)
                 .run(context -> test.acceptWithException(
-                        new JsonCalls(context.getBean(ReplicatedBeans.class), context, new JsonMapper())));
+                        new JsonCaller(context, new JsonMapper())));
     }
 }

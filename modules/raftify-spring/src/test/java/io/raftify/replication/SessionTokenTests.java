@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftify.replication.support.SessionPosition;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
@@ -13,14 +14,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionTokenTests {
 
+    private static SessionPosition current() {
+        return Objects.requireNonNull(SessionPosition.current());
+    }
+
     @Test
     void itIsThereBetweenOpeningAndClosingAndNeverGoesBack() {
         assertThat(SessionPosition.current()).isNull();
         try (SessionToken position = SessionToken.begin()) {
-            assertThat(SessionPosition.current()).isSameAs(position.position());
             assertThat(position.token()).isEqualTo("v1-0");
-            position.position().seen(7);
-            position.position().seen(5);
+            current().seen(7);
+            current().seen(5);
             assertThat(position.index()).isEqualTo(7);
         }
         assertThat(SessionPosition.current()).isNull();
@@ -30,7 +34,7 @@ class SessionTokenTests {
     void aTokenIsTakenUpElsewhere() {
         String token;
         try (SessionToken position = SessionToken.resume(null)) {
-            position.position().seen(42);
+            current().seen(42);
             token = position.token();
         }
         try (SessionToken position = SessionToken.resume(" " + token)) {
@@ -50,13 +54,14 @@ class SessionTokenTests {
     @Test
     void oneInsideAnotherBeginsWhereThatStandsAndThatGoesOnWhereItEnds() {
         try (SessionToken outer = SessionToken.begin()) {
-            outer.position().seen(3);
+            SessionPosition ofOuter = current();
+            ofOuter.seen(3);
             try (SessionToken inner = SessionToken.resume("v1-2")) {
                 assertThat(inner.index()).isEqualTo(3);
-                inner.position().seen(9);
+                current().seen(9);
                 assertThatIllegalStateException().isThrownBy(outer::close).withMessageContaining("still open");
             }
-            assertThat(SessionPosition.current()).isSameAs(outer.position());
+            assertThat(SessionPosition.current()).isSameAs(ofOuter);
             assertThat(outer.index()).isEqualTo(9);
         }
     }
@@ -67,7 +72,7 @@ class SessionTokenTests {
         try (SessionToken position = SessionToken.begin()) {
             assertThat(thread.submit(SessionPosition::current).get()).isNull();
             assertThat(thread.submit(position.wrap(SessionPosition::current)).get())
-                    .isSameAs(position.position());
+                    .isSameAs(current());
             assertThat(thread.submit(SessionPosition::current).get()).isNull();
             assertThat(thread.submit(() -> {
                                 try {
@@ -90,7 +95,8 @@ class SessionTokenTests {
         position.close();
         try (SessionToken next = SessionToken.begin()) {
             position.close();
-            assertThat(SessionPosition.current()).isSameAs(next.position());
+            current().seen(4);
+            assertThat(next.index()).isEqualTo(4);
         }
     }
 }

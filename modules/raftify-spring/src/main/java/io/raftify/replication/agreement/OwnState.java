@@ -161,7 +161,7 @@ final class OwnState {
         boolean ofOtherBuild = false;
         if (entry.content() instanceof Command command) {
             if (command.build() == NONE) {
-                // Without notes there is no evidence. The members then vote on their digests, as in earlier releases.
+                // Without notes there is no evidence. Only the commands of earlier releases lack them.
                 standing = CONFIRMED;
                 loss = null;
             } else if (command.build() != build) {

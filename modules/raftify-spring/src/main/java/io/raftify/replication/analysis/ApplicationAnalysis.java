@@ -67,7 +67,6 @@ public final class ApplicationAnalysis {
      * @param method the method that runs
      * @param external whether that method can do I/O, publish Spring events or run unknown code
      * @param externalInPreview5 what preview 5 took {@code external} to be
-     * @param ownViolationMessage whether that method can create a {@code ConstraintViolationException} with a message of its own
      * @param shared whether that method may have a concurrency limit, and can use an unreplicated object that may not be thread-safe
      * @param place null if only {@code @Deterministic} methods make the call
      */
@@ -76,12 +75,8 @@ public final class ApplicationAnalysis {
             Method method,
             boolean external,
             boolean externalInPreview5,
-            boolean ownViolationMessage,
             boolean shared,
             Finding.@Nullable Place place) {}
-
-    private static final Pattern SETS_VIOLATION_MESSAGE =
-            Pattern.compile("jakarta/validation/ConstraintViolationException <init>\\(Ljava/lang/String;");
 
     private static final Pattern NAMES_TASK =
             Pattern.compile("io/raftify/annotation/CommandContext (schedule|scheduleAt|cancel)\\(");
@@ -261,8 +256,6 @@ public final class ApplicationAnalysis {
         Set<Node> external = commands.leadingTo(inputs.externalCalls());
         SingletonSupplier<Set<Node>> externalInPreview5 =
                 SingletonSupplier.of(() -> commands.leadingTo(inputs.externalCallsOfPreview5()));
-        SingletonSupplier<Set<Node>> ownViolationMessage =
-                SingletonSupplier.of(() -> commands.leadingTo(violationMessages(commands)));
         Application application = commands.application();
         SingletonSupplier<SharedUses> sharing = SingletonSupplier.of(() -> new SharedUses(commands, external));
         for (Call call : commands.calls().toList()) {
@@ -283,20 +276,11 @@ public final class ApplicationAnalysis {
                             method,
                             external.contains(body),
                             externalInPreview5.obtain().contains(body),
-                            ownViolationMessage.obtain().contains(body),
                             shared,
                             place));
                 });
             }
         }
-    }
-
-    /** Leaves out the constructors of subclasses, whose message no release replaces. */
-    private static List<Site> violationMessages(Reach commands) {
-        return commands.calls()
-                .filter(call -> call.is(SETS_VIOLATION_MESSAGE) && !call.code().isThis(call.receiver()))
-                .map(Site.class::cast)
-                .toList();
     }
 
     public List<Finding> findings() {

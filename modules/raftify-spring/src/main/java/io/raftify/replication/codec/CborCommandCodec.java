@@ -266,7 +266,7 @@ public final class CborCommandCodec implements CommandCodec {
                 check.checksum);
     }
 
-    void reportResult(ReplicatedMethod method, String clause) {
+    private void reportResult(ReplicatedMethod method, String clause) {
         inexact.add("The result of " + method + " was returned, although " + clause + ".");
     }
 

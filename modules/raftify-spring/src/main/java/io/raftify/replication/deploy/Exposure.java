@@ -133,7 +133,7 @@ public final class Exposure {
         if (!mayRead(current)) {
             return false;
         }
-        // Without standbys, a weaker query may read a state that is not confirmed, and that never counts.
+        // Without peers, a weaker query may read a state that is not confirmed, and that never counts.
         long command = lastChange;
         if (!mayExpose(command)) {
             return fence.allows(command);

@@ -31,7 +31,6 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
         NONE,
         /** The fields whose types differ. The member's replay record checks those with its copy of the state. */
         OTHER_TYPES,
-
         /** Everything. A member without peers has nobody to copy from, so its replay record alone judges another build. */
         ALL
     }
@@ -84,7 +83,6 @@ record StateDigest(DigestParts parts, boolean ofOtherCommands, Tolerance toleran
 
     /** The fields that differ, under the names that they have in this digest. */
     Set<String> differences(StateDigest other) {
-
         Set<String> different = new TreeSet<>();
         Map<String, FieldPart> unpaired = new HashMap<>();
         other.parts.getFieldsList().forEach(field -> unpaired.put(field.getName(), field));

@@ -30,7 +30,7 @@ public final class HeldEvents {
     /** Called on the apply thread, before the next command. */
     public synchronized void applied(long index, List<Object> published, RunningCommand.Events fate) {
         release();
-        // Without standbys, the events of a command that is not confirmed are delivered too.
+        // Without peers, the events of a command that is not confirmed are delivered too.
         boolean delivers = fate == RunningCommand.Events.DELIVER
                 && (published.isEmpty() || !exposure.mayExpose(index) || exposure.release(index));
         if (delivers && held.isEmpty()) {

@@ -110,7 +110,7 @@ final class JournalSender<E> implements OwnEffect {
             lack = confirmedLack();
         }
         mismatch = null;
-        // Without standbys, a local query also reads what this build has computed from another build's commands.
+        // Without peers, a local query also reads what this build has computed from another build's commands.
         if (!exposure.awaitCommandsSoFar(replacements, 0, ATTEMPT)) {
             throw new IllegalStateException("The entries of the journal '" + name
                     + "' were not sent, because this member's state is not confirmed. The leader sends them later.");

@@ -64,7 +64,7 @@ record TransientCheck(Map<Field, String> reads, Codecs codecs) {
         return mayBeGraph
                 ? advice + " If the argument is sent as an object graph, as with an EnumSet in a Set field, "
                         + Codecs.SEND_TRANSIENT_FIELDS
-                        + "=true on members and clients also sends the value, as preview 5 did."
+                        + "=true on members and clients also sends the value."
                 : advice;
     }
 }

@@ -26,6 +26,6 @@ public final class StandInHandler {
                 "The task '{}' was skipped, because no bean of the test handles it. To run it, add its bean: assertThatBean(...).with(...).",
                 task);
         CheckedBean owner = new CheckedBean("standInHandler", StandInHandler.class);
-        return new Effect(task, owner, skip, RUN, TIMEOUT, 1, false, false, Effect.UNLIMITED);
+        return new Effect(task, owner, skip, RUN, TIMEOUT, 1, false, Effect.UNLIMITED);
     }
 }

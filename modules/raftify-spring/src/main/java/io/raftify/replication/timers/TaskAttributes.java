@@ -57,10 +57,6 @@ final class TaskAttributes {
         return declared.getBoolean("ordered") || isRecurring();
     }
 
-    boolean hasDefaultConcurrency() {
-        return !isSerial() && text("concurrency").isEmpty();
-    }
-
     int concurrency() {
         boolean serial = isSerial();
         int concurrency = number("concurrency", MAX_CONCURRENCY, serial ? 1 : DEFAULT_CONCURRENCY);

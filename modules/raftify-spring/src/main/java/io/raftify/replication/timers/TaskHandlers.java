@@ -48,10 +48,10 @@ public final class TaskHandlers {
 
     private static final int MAX_NAME_LENGTH = 256;
 
-    /** Removes the row of an effect that has run, or of a retired task, up to format level 2. */
+    /** Only entries up to format level 2 have it. It removes the row of an effect that has run, or of a retired task. */
     static final ReplicatedMethod COMPLETE = tableCommand("complete", String.class, String.class, long.class);
 
-    /** Changes rows and series from format level 3 on. */
+    /** Changes rows and series. */
     static final ReplicatedMethod UPDATE = tableCommand("update", String.class, CommandContext.class);
 
     private final Map<String, ReplicatedMethod> timers = new HashMap<>();
@@ -111,7 +111,7 @@ public final class TaskHandlers {
     public void addOwn(CheckedBean owner, OwnEffect own) {
         Method run = ClassUtils.getMethod(OwnEffect.class, "run", String.class);
         checkName(owner, run, own.task());
-        Effect effect = new Effect(own.task(), owner, own, run, own.timeout(), 1, false, true, Effect.UNLIMITED);
+        Effect effect = new Effect(own.task(), owner, own, run, own.timeout(), 1, true, Effect.UNLIMITED);
         Effect other = effects.put(own.task(), effect);
         if (other != null) {
             throw nameTaken(owner, run, own.task(), other.owner().name());
@@ -233,7 +233,6 @@ public final class TaskHandlers {
                 invocable,
                 attributes.timeout(),
                 attributes.concurrency(),
-                attributes.hasDefaultConcurrency(),
                 declared.ordered(),
                 attributes.maxAttempts());
     }

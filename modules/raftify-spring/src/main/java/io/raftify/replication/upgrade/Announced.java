@@ -25,7 +25,6 @@ public final class Announced<T> {
     /** The effect of peers that have not been heard from since this member started. */
     public enum Unheard {
         BLOCK,
-        BLOCK_WITHOUT_MAJORITY,
         IGNORE
     }
 
@@ -114,14 +113,7 @@ public final class Announced<T> {
                 differing.add(peer);
             }
         }
-        int tolerated = switch (policy) {
-            case BLOCK -> 0;
-            case BLOCK_WITHOUT_MAJORITY -> peers.size() / 2;
-            case IGNORE -> peers.size();
-        };
-        return new Poll(
-                differing,
-                policy == Unheard.IGNORE ? List.of() : unheard,
-                !differing.isEmpty() || unheard.size() > tolerated);
+        List<String> awaited = policy == Unheard.IGNORE ? List.of() : unheard;
+        return new Poll(differing, awaited, !differing.isEmpty() || !awaited.isEmpty());
     }
 }

@@ -35,7 +35,7 @@ class FailedAtomicCheckTests {
                     new Application.Bean(Idle.class, new Idle(), new UnreadableAtomicity(), Set.of(), Set.of());
             ApplicationAnalysis analysis = new ApplicationAnalysis(new ClassFiles(), StreamedState.class);
 
-            analysis.follow(new ContextObjects(context.getBeanFactory(), List.of(bean), true, codecs));
+            analysis.follow(new ContextObjects(context.getBeanFactory(), List.of(bean), codecs));
 
             assertThat(output).containsOnlyOnce("The calls of atomic commands were not checked");
             assertThat(analysis.unread()).isEmpty();

@@ -339,7 +339,7 @@ class JobsWithTokenTests {
             types.forEach(context::register);
             context.refresh();
             Codecs codecs = new Codecs(new CborCommandCodec(new CborFormat()), List.of());
-            ContextObjects objects = new ContextObjects(context.getBeanFactory(), List.of(), true, codecs);
+            ContextObjects objects = new ContextObjects(context.getBeanFactory(), List.of(), codecs);
             Map<String, TokenUse> found = new TreeMap<>();
             JobsWithToken.find(context, types, objects, new ClassFiles())
                     .forEach((job, use) -> found.put(job.method().getName(), use));

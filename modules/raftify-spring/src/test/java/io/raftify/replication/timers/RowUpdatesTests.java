@@ -28,14 +28,8 @@ class RowUpdatesTests {
 
     private final ManualThread thread = new ManualThread();
     private final Proposals proposals = new Proposals();
-    private final TimerTable table = new TimerTable(StateTables::inMemory);
-    private final RowUpdates updates = new RowUpdates(table, proposals, thread);
+    private final RowUpdates updates = new RowUpdates(proposals, thread);
     private int rows;
-
-    @BeforeEach
-    void moveToDisk() {
-        table.beforeCommand(3, new CommittedCommand(1, 1, 1, "id", "n1", new byte[0]));
-    }
 
     @AfterEach
     void stop() {

@@ -69,15 +69,14 @@ class StoredRowsTests {
     }
 
     @Test
-    void upgradeGivesTheSameRowsWhateverAMemberDidLocally() throws IOException {
+    void upgradeGivesTheSameRowsFromTheLogAndFromASnapshot() throws IOException {
         for (String key : List.of("c", "a", "b")) {
             table.schedule(TimerRow.of("t", key, 5, 7), new LogEntry(1, 7, 5));
         }
         StateTables otherTables = StateTables.inMemory();
         TimerTable restarted = new TimerTable(() -> otherTables);
         restarted.restore(new ByteArrayInputStream(snapshot(table)));
-        TimerRow failing = Objects.requireNonNull(table.get("t", "a"));
-        table.failLocally(failing, failure(failing, 1_000, false), 6);
+        TimerRow inHeap = Objects.requireNonNull(table.get("t", "a"));
         assertThat(table.digest()).isEqualTo(restarted.digest());
 
         table.beforeCommand(3, command(2, 9, 8));
@@ -87,7 +86,7 @@ class StoredRowsTests {
                 .hasSize(3)
                 .isEqualTo(restarted.first(null, false, 10))
                 .allMatch(row -> row.position() > TimerTable.positionOf(2, 7));
-        assertThat(Objects.requireNonNull(table.get("t", "a")).id()).isEqualTo(failing.id());
+        assertThat(Objects.requireNonNull(table.get("t", "a")).id()).isEqualTo(inHeap.id());
         assertThat(table.digest()).isEqualTo(restarted.digest());
     }
 

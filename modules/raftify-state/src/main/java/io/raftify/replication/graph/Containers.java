@@ -86,7 +86,7 @@ enum Containers {
         if (needsOrder && this == WITHOUT_COMPARATORS) {
             throw new UnfitValueException(
                     "a " + container.getClass().getName()
-                            + " with a comparator of its own cannot be created again at the cluster's format level; run 'raftify upgrade', and then any command");
+                            + " with a comparator of its own cannot be created again before the cluster's first command at format level 4; run any command");
         }
         boolean isView = kind == ContainerKind.UNCHANGEABLE_MAP || kind == ContainerKind.UNCHANGEABLE_SET;
         if (isView

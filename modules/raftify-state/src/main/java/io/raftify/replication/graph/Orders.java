@@ -112,8 +112,7 @@ final class Orders {
         shapes.inexact()
                 .add("An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
                         + (field != null ? "." + field.getName() : "")
-                        + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class, at format level "
-                        + FormatFeature.EXACT_OBJECTS.level() + ".");
+                        + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class.");
     }
 
     Comparator<?> withNumber(int number) {

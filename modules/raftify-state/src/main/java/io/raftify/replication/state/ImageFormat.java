@@ -90,7 +90,7 @@ final class ImageFormat {
         /** Likewise, followed by an empty value within any field that would come back as a default if it were dropped. */
         static final String REPLACED = "<replaced>";
 
-        /** Likewise, followed by the field's {@link KeyOrders} in hexadecimal. */
+        /** Likewise, followed by the field's {@link KeyOrders} in hexadecimal. Only preview 11 reads it. */
         static final String KEY_ORDERS = "<key-orders>";
 
         /** Likewise, followed by the field's {@code KotlinSchema}. */

@@ -91,10 +91,6 @@ final class ImageReader implements GraphRoots {
                     noteSize(bean != null ? bean.streamed() : null, bytes);
                 }
             }
-            if (roots.stream().anyMatch(this::isReordered)) {
-                // First, because callers may go ahead as soon as the applied commands are in place.
-                others.add(0, () -> state.reordered(true));
-            }
             if (FormatFeature.EXACT_OBJECTS.isOn(snapshot.formatLevel())) {
                 others.add(() -> state.useFormatLevel(snapshot.formatLevel()));
             }
@@ -122,27 +118,6 @@ final class ImageReader implements GraphRoots {
                         .filter(name -> name.startsWith(Entry.KOTLIN))
                         .flatMap(name ->
                                 field.kotlinSchema().changesSince(name.substring(Entry.KOTLIN.length())).stream());
-    }
-
-    private boolean isReordered(int section) {
-        Entry entry = plan.entry(section);
-        StateField field = plan.field(section);
-        return !own
-                && field != null
-                && entry.formerly().stream()
-                        .filter(name -> name.startsWith(Entry.KEY_ORDERS))
-                        .map(name -> keyOrders(name.substring(Entry.KEY_ORDERS.length())))
-                        .anyMatch(written ->
-                                !KeyOrders.of(field).conflictsWith(written).isEmpty());
-    }
-
-    /** A malformed marker becomes a truncated one, which conflicts with every order. */
-    private static byte[] keyOrders(String hex) {
-        try {
-            return HexFormat.of().parseHex(hex);
-        } catch (IllegalArgumentException malformed) {
-            return new byte[1];
-        }
     }
 
     private void read(ApplicationState state, int section, ContentStream content) throws IOException {

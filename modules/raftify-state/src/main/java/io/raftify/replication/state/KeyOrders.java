@@ -85,18 +85,6 @@ public final class KeyOrders {
 
     /** The fields, as {@code bean.field}, that another version sorts differently. */
     public SortedSet<String> conflictsWith(byte[] other) {
-        return fieldsUnless(other, KeyOrders::sortAlike);
-    }
-
-    /** The fields in whose keys some constant or component has another position in another version. */
-    public SortedSet<String> shiftedIn(byte[] other) {
-        return fieldsUnless(other, (here, there) -> {
-            int both = Math.min(here.size(), there.size());
-            return here.subList(0, both).equals(there.subList(0, both));
-        });
-    }
-
-    private SortedSet<String> fieldsUnless(byte[] other, BiPredicate<List<Character>, List<Character>> agree) {
         SortedSet<String> fields = new TreeSet<>();
         try {
             for (ByteBuffer left = ByteBuffer.wrap(other); left.hasRemaining(); ) {
@@ -105,7 +93,7 @@ public final class KeyOrders {
                 for (int count = left.getChar(); count > 0; count--) {
                     there.add(left.getChar());
                 }
-                if (here != null && (there.isEmpty() || !agree.test(here.hashes, there))) {
+                if (here != null && (there.isEmpty() || !sortAlike(here.hashes, there))) {
                     fields.add(here.field);
                 }
             }

@@ -149,10 +149,7 @@ public final class RejectedRows {
                 "The entry with the key " + key + " in the StoredMap '" + field + "' cannot be read. "
                         + rejected.getMessage()
                         + " The entry is still stored: let the constructor accept it again, or overwrite or remove it in a command."
-                        + " StoredMap.rejectedEntries() lists such entries."
-                        + (removable
-                                ? ""
-                                : " Overwriting and removing them needs format level 3: run 'raftify upgrade'."),
+                        + " StoredMap.rejectedEntries() lists such entries.",
                 rejected.getCause());
     }
 

@@ -182,7 +182,7 @@ public final class WriteBudget implements AutoCloseable {
         exceeded = true;
         if (consequence == Consequence.WARNING) {
             log.warn(
-                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} From format level 3, which 'raftify upgrade' enables, such a command is rejected. The setting raftify.compatibility=preview-3 exempts it only from level 4.",
+                    "The command '{}' may exhaust the heap while it writes to '{}': {}. {} Its log entry comes from an older version of raftify, so it is applied. A new command of that size is rejected.",
                     command,
                     field,
                     cause,
@@ -194,12 +194,6 @@ public final class WriteBudget implements AutoCloseable {
                 : "Its earlier changes remain, because it is not atomic and may have changed objects in the heap.";
         rejection = "The command was rejected: " + cause + ". " + state + " " + action;
         log.warn(
-                "The command '{}' reached a limit while writing to '{}'. {}{}",
-                command,
-                field,
-                rejection,
-                allowance == 0 && smallBytes > bytes / 2
-                        ? " From format level 4, a heap above 128 MiB allows more small writes: run 'raftify upgrade'."
-                        : "");
+                "The command '{}' reached a limit while writing to '{}'. {}", command, field, rejection);
     }
 }

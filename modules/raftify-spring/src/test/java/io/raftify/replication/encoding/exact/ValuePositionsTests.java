@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import io.raftify.internal.FormatFeature;
 import io.raftify.replication.CallSuite;
-import io.raftify.replication.JsonCalls;
+import io.raftify.replication.JsonCaller;
 import io.raftify.replication.LoopbackMember;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.ReplicatedBeans;
@@ -306,7 +306,7 @@ class ValuePositionsTests {
 
         void calls(ApplicationContext context, Object bean) {
             Object target = AopTestUtils.getUltimateTargetObject(bean);
-            JsonCalls json = new JsonCalls(context.getBean(ReplicatedBeans.class), context, APPLICATION);
+            JsonCaller json = new JsonCaller(context, APPLICATION);
             argumentAndResult(bean, target);
             check("exception field", value -> {
                 ReflectionTestUtils.setField(target, "in", value);

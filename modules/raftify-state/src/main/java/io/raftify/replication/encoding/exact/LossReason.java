@@ -11,7 +11,7 @@ public enum LossReason {
     ORDER(
             " would have another order, because a comparator is not serialized or a constructor reorders it; use a List or a LinkedHashMap"),
 
-    /** An object lacks its transient fields, but has others. Preview 4 accepts that, because a correct program may not need them. */
+    /** An object lacks its transient fields, but has others. */
     TRANSIENT_FIELDS("; or mark a transient field that is not needed @Derived"),
 
     OTHER("");
