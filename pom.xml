@@ -318,6 +318,9 @@
           <version>3.5.1</version>
         </plugin>
         <plugin>
+          <!-- After its tests, Surefire puts back a copy of Maven's system properties. That removes those which Kotlin's compiler has
+               set meanwhile in another thread. So .mvn/jvm.config sets all properties of the compiler's IdeaStandaloneExecutionSetup
+               from the start. Compare them when Kotlin's version changes. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
