@@ -166,9 +166,9 @@ class StandbyTests {
 
     @Test
     void localFailureOfACopyIsNotBlamedOnAPeer(CapturedOutput output) throws Exception {
-        // At this level, only a copy needs the directory of the tables.
-        start("raftify.format.max-level=1");
+        start();
         deploy(first, Tills.First.class, "capped");
+        // A copy needs a temporary file in this directory. The table file is open, and stays usable.
         Path tables = directory.resolve(first).resolve("tables");
         FileSystemUtils.deleteRecursively(tables);
         Files.createFile(tables);

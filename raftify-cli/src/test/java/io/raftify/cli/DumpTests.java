@@ -176,12 +176,12 @@ class DumpTests {
 
     @BeforeAll
     static void recordAll() throws IOException {
-        index = recordAt(root.resolve("member"), root.resolve("backup.zip"), 4);
+        index = recordAt(root.resolve("member"), root.resolve("backup.zip"));
     }
 
-    private static long recordAt(Path dataDir, Path backup, int level) throws IOException {
+    private static long recordAt(Path dataDir, Path backup) throws IOException {
         try (DumpedMember member = DumpedMember.start(
-                dataDir, Shop.class, "--raftify.snapshot.shutdown-timeout=0", "--raftify.format.max-level=" + level)) {
+                dataDir, Shop.class, "--raftify.snapshot.shutdown-timeout=0")) {
             Shop shop = member.bean(Shop.class);
             shop.fill(null);
             member.snapshot();
@@ -242,23 +242,6 @@ class DumpTests {
         assertThat(backup.get(0))
                 .isEqualTo(json("{'type':'snapshot','index':" + index + ",'formatLevel':4,'commandsAfter':0}"));
         assertThat(DataDirectories.fingerprint(root)).isEqualTo(before);
-    }
-
-    @Tag("extended")
-    @Tag("extended")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void olderFormatLevelsGiveTheSameLines(int level, @TempDir Path work) throws IOException {
-        recordAt(work.resolve("member"), work.resolve("backup.zip"), level);
-
-        for (String source : List.of("member", "backup.zip")) {
-            List<String> lines = lines(work.resolve(source));
-            assertThat(lines.get(0)).contains("\"formatLevel\":" + level);
-            // At level 1, a stored map is heap state, whose maps keep the types of their keys.
-            assertWhole(lines.stream()
-                    .map(line -> line.replace(json("[{'key':7,'value':ID}]"), json("{'7':ID}")))
-                    .toList());
-        }
     }
 
     @Test

@@ -64,20 +64,6 @@ class KeysTests {
 
     @Test
     @Tag("slow")
-    void levelOneNamesTheUpgrade(@TempDir Path directory) {
-        try (WebMember member =
-                WebMember.start(directory, List.of(), EXPOSED, WRITABLE, "--raftify.format.max-level=1")) {
-            member.addName();
-            assertThat(member.succeeds("keys").out()).contains("0 of 100000", "format level 1");
-            assertThat(member.run("keys", "--budget=1GB").err()).contains("raftify upgrade");
-            assertThat(member.run("keys", "--budget=1GB", "--minimum=0s", "--retention=1d")
-                            .err())
-                    .contains("raftify upgrade");
-        }
-    }
-
-    @Test
-    @Tag("slow")
     void anonymousChangeIsRejectedWithSpringSecurity(@TempDir Path directory) {
         try (WebMember member = WebMember.start(
                 directory,

@@ -40,21 +40,6 @@ class LockCommandsTests {
     }
 
     @Test
-    void anonymousCallerSeesNamesAsInPreview3ButReleasesNothing() throws Exception {
-        try (WebMember member = start(
-                "n1",
-                List.of(OpenSecurity.class),
-                "--spring.autoconfigure.exclude=",
-                "--raftify.compatibility=preview-3",
-                "--management.endpoint.raftlocks.access=unrestricted")) {
-            Lease lease = acquire(member, NAME);
-
-            assertThat(member.succeeds("locks", "--prefix", NAME).out()).contains(NAME);
-            assertThat(member.run("unlock", NAME, lease.token()).err()).contains("authenticated caller");
-        }
-    }
-
-    @Test
     void authenticatedOperatorReleasesExactlyTheListedHolder() throws Exception {
         try (WebMember member = start(
                 "n1",

@@ -1,5 +1,8 @@
 package io.raftify.cli;
 
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
+import static io.raftify.cli.DataDirectories.succeeds;
 import static io.raftify.cli.DataDirectories.migrateCluster;
 import static io.raftify.cli.DataDirectories.unpack;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +29,8 @@ import org.springframework.util.FileSystemUtils;
 @Tag("extended")
 class MigratedClusterTests {
 
+    private static final String NO_WEB = "--spring.main.web-application-type=none";
+
     @TempDir
     Path directory;
 
@@ -41,10 +46,42 @@ class MigratedClusterTests {
 
     private LocalCluster start() {
         return new LocalCluster(
-                LocalCluster.LedgerApplication.class,
-                data,
-                FreePorts.find(3),
-                "--spring.main.web-application-type=none");
+                LocalCluster.LedgerApplication.class, data, FreePorts.find(3), NO_WEB, "--raftify.format.max-level=4");
+    }
+
+    @Test
+    void migrationPrintsTheStepForLevel4() {
+        Path old = directory.resolve("old").resolve("n3");
+
+        assertThat(succeeds("migrate", old, directory.resolve("again")).out()).contains("raftify.format.max-level=4");
+        assertThat(succeeds("migrate", data.resolve("n3"), directory.resolve("other store")).out())
+                .doesNotContain("max-level");
+    }
+
+    @Test
+    void membersNeedTheLevelOnlyForTheirFirstStart() {
+        try (LocalCluster cluster =
+                new LocalCluster(LocalCluster.LedgerApplication.class, data, FreePorts.find(3), NO_WEB)) {
+            for (String id : LocalCluster.IDS) {
+                assertThatThrownBy(() -> cluster.member(id))
+                        .as(id)
+                        .hasStackTraceContaining("at format level 1")
+                        .hasStackTraceContaining("raftify.format.max-level=4");
+            }
+        }
+
+        try (LocalCluster cluster = start()) {
+            assertState(cluster, recordedState);
+            for (String id : LocalCluster.IDS) {
+                RaftNode node = cluster.member(id).getBean(RaftNode.class);
+                await().atMost(Duration.ofMinutes(1)).until(() -> node.formatLevel() == 4);
+            }
+        }
+
+        try (LocalCluster cluster =
+                new LocalCluster(LocalCluster.LedgerApplication.class, data, FreePorts.find(3), NO_WEB)) {
+            assertRetriesChangeNothing(cluster);
+        }
     }
 
     @Test

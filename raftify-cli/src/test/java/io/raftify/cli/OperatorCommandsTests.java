@@ -143,18 +143,14 @@ class OperatorCommandsTests {
 
     @Test
     @Tag("slow")
-    void upgradeRaisesAPendingLevelThatABackupKeeps() {
+    void newClusterNeedsNoUpgradeAndABackupKeepsItsLevel() {
         Path data = directory.resolve("n1");
         Path backup = directory.resolve("backup.zip");
-        try (WebMember member = WebMember.start(data, List.of(), "--raftify.format.max-level=1")) {
-            member.addName();
-        }
         try (WebMember member = WebMember.start(data, List.of())) {
             member.addName();
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(member.succeeds("status").out())
-                            .contains("level 1", "pending", "raftify upgrade"));
-            assertThat(member.succeeds("upgrade").out()).contains("level 4").doesNotContain("Nothing changed");
+            member.addName();
+
+            assertThat(member.succeeds("upgrade").out()).contains("Nothing changed", "above 4");
             member.succeeds("backup", backup);
         }
         DataDirectories.succeeds("restore", backup, directory.resolve("new"));

@@ -126,16 +126,13 @@ class TableSizesTests {
 
     @Test
     void mapsInTheHeapAreCountedWithoutAFile(@TempDir Path directory) {
-        try (WebMember member = start(directory, "--raftify.format.max-level=1", "--raftify.determinism.check=off")) {
+        try (WebMember member = start(directory, "--raftify.storage.type=memory", "--raftify.determinism.check=off")) {
             member.context().getBean(Archive.class).fill(1);
 
             assertThat(member.succeeds("status").out())
                     .contains("archive.letters: 1 entry")
                     .doesNotContain("table file");
         }
-        assertThat(succeeds("status", directory).out())
-                .contains("n1 of cluster")
-                .doesNotContain("archive", "table");
     }
 
     private static WebMember start(Path directory, String... arguments) {

@@ -287,18 +287,6 @@ class TimerOperationsTests {
 
     @Test
     @Tag("slow")
-    void endpointStaysReadOnlyAsInPreview3() {
-        try (WebMember member = start(List.of(), WRITABLE, "--raftify.compatibility=preview-3")) {
-            schedule(member, "send", "a", Duration.ofHours(1));
-
-            assertThat(member.run("timers", "cancel", "--task=send", "--key=a").err())
-                    .contains("raftify.compatibility=preview-3");
-            assertThat(rows(member, "timers")).hasSize(1);
-        }
-    }
-
-    @Test
-    @Tag("slow")
     void anonymousCallerLearnsNoKeyAndOperatorIsAudited() throws Exception {
         try (WebMember member = start(
                 List.of(LockCommandsTests.OpenSecurity.class, InMemoryAuditEventRepository.class),
@@ -380,31 +368,6 @@ class TimerOperationsTests {
             }
             timers(member).cancelDeadLetters("send");
             awaitWarnings(member);
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void formatLevel2ListsFailuresAndNamesTheUpgrade() throws Exception {
-        try (WebMember member = start(
-                List.of(),
-                WRITABLE,
-                "--raftify.format.max-level=2",
-                "--report.cron=0 0 0 29 2 *",
-                "--management.endpoint.health.show-details=always")) {
-            schedule(member, "send", "a", Duration.ZERO);
-            EVENTUALLY.untilAsserted(
-                    () -> assertThat(member.succeeds("timers", "--key=a").out()).contains("mailbox unavailable"));
-            assertThat(rows(member, "timers", "--dead")).isEmpty();
-            for (String action : List.of("retry", "cancel")) {
-                Run run = member.run("timers", action, "--task=send", "--key=a");
-                assertThat(run.exitCode()).isEqualTo(Failure.REFUSED);
-                assertThat(run.err()).contains("raftify upgrade");
-            }
-            assertThat(rows(member, "timers")).hasSize(1);
-            awaitWarnings(member, "taskNotInEffect");
-            assertThat(gauge(member, "raftify.timers.overdue", "task", "report"))
-                    .isPositive();
         }
     }
 

@@ -54,32 +54,4 @@ class TimersCommandTests {
             assertThat(member.run("timers", "-n", 1_001).exitCode()).isEqualTo(2);
         }
     }
-
-    @Test
-    void listsAgainstPreview3AndRejectsWhatItLacks() throws IOException {
-        byte[] recorded = """
-                {"time":"2030-01-01T00:00:00Z","pending":1,
-                 "tasks":[{"task":"expire","kind":"TIMER","pending":1,"overdueMillis":0,"completed":0,"failures":0}],
-                 "timers":[{"task":"expire","key":"1/1","kind":"TIMER","due":"2030-01-01T00:01:00Z","index":2,"failures":0}]}
-                """.getBytes(StandardCharsets.UTF_8);
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/actuator/rafttimers", exchange -> {
-            exchange.sendResponseHeaders(200, recorded.length);
-            exchange.getResponseBody().write(recorded);
-            exchange.close();
-        });
-        server.start();
-        try {
-            String at = "--at=127.0.0.1:" + server.getAddress().getPort();
-
-            assertThat(DataDirectories.succeeds("timers", "--task=expire", at).out())
-                    .contains("\"1/1\"", "Listed 1 of 1");
-            assertThat(DataDirectories.run("timers", "--dead", at).err()).contains("Upgrade the member");
-            assertThat(DataDirectories.run("timers", "cancel", "--task=expire", "--key=1/1", at)
-                            .err())
-                    .contains("Upgrade the member");
-        } finally {
-            server.stop(0);
-        }
-    }
 }

@@ -142,7 +142,7 @@ class ShedLockRetryTests {
     void pendingReleasesAreBounded() {
         SimpleLock lock = lock(HOUR, Duration.ZERO).orElseThrow();
         rejecting = true;
-        Values values = new Values(unreliable, Space.SHEDLOCK, "ShedLock", "");
+        Values values = new Values(unreliable, Space.SHEDLOCK, "ShedLock");
         for (int i = 0; i < ShedLockReleases.MAX_PENDING; i++) {
             assertThat(jobs.releases().add(new ShedLockClaim(values, "other", HOUR), Duration.ZERO))
                     .isTrue();

@@ -111,12 +111,10 @@ class PodsIT {
         eventually(
                 "a failed start",
                 () -> cluster.get("pod/" + member(2)).toString().contains("mistyped") && cluster.restarts(2) > 0);
-        // A change of the pod makes the kubelet refresh its volumes now.
-        cluster.kubectl("annotate", "pod", member(1), "refreshed=true");
-        eventually(
-                "the new ConfigMap in an older pod",
-                () -> shell(1, "while read -r line; do echo $line; done </etc/raftify/config/members.yml")
-                        .contains("mistyped"));
+        assertThat(cluster.get("configmaps").toString())
+                .as("the files that older pods share")
+                .contains("dns.security")
+                .doesNotContain("mistyped");
 
         int restarts = cluster.restarts(1);
         shell(1, "kill 1");

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pages call a release by its name, because a commit hash does not tell a reader which release is older. */
 class DocumentedReleasesTests {
 
-    private static final Path PREVIEWS =
-            Path.of("../../docs/previews/README.md").toAbsolutePath().normalize();
+    private static final Path OLD_DATA =
+            Path.of("../../docs/old-data.md").toAbsolutePath().normalize();
 
     /** The first seven digits also match every longer form of a hash. */
     @ParameterizedTest
@@ -24,7 +24,7 @@ class DocumentedReleasesTests {
                 "bc57241", "8d85181", "6886a1c", "85fef84", "303b952", "9868641", "764bc21", "293261d", "2bec24e",
                 "ed28f52"
             })
-    void onlyTheListOfPreviewsNamesTheCommitOfARelease(String commit) throws IOException {
+    void onlyThePageOnOldDataNamesTheCommitOfARelease(String commit) throws IOException {
         Pattern hash = Pattern.compile(commit);
         List<Path> pagePerMention = new ArrayList<>();
         for (Path page : DocumentationTest.pages()) {
@@ -32,7 +32,7 @@ class DocumentedReleasesTests {
         }
 
         assertThat(pagePerMention)
-                .as("Mentions of %s. Write the name that docs/previews/README.md gives the release", commit)
-                .containsExactly(PREVIEWS);
+                .as("Mentions of %s. Write the name that docs/old-data.md gives the release", commit)
+                .containsExactly(OLD_DATA);
     }
 }

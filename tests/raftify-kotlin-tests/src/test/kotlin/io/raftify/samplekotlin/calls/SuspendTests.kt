@@ -13,6 +13,8 @@ import io.raftify.leadership.LeaderOnly
 import io.raftify.replication.JsonCalls
 import io.raftify.replication.ReplicatedBeans
 import io.raftify.replication.UnsupportedArgumentException
+import io.raftify.samplekotlin.command
+import io.raftify.samplekotlin.query
 import io.raftify.test.RaftCluster
 import io.raftify.test.RaftClusterTest
 import io.raftify.test.RaftifyAssertions.assertThatBean

@@ -7,6 +7,7 @@ import io.raftify.annotation.ReplicatedState
 import io.raftify.replication.JsonCalls
 import io.raftify.replication.ReplicatedBeans
 import io.raftify.replication.StoredMap
+import io.raftify.samplekotlin.command
 import java.util.concurrent.CopyOnWriteArrayList
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.hours

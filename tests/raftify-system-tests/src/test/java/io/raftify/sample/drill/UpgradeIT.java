@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A rolling upgrade of the packaged sample as real processes without standbys, and back. The next build has a new command with a new bean, a
+ * A rolling upgrade of the packaged sample as real processes , and back. The next build has a new command with a new bean, a
  * command with another argument, a new field, and one of another name; snapshots are taken all the time.
  */
 @Tag("slow")
@@ -29,14 +29,14 @@ class UpgradeIT {
     private final AtomicInteger orders = new AtomicInteger();
 
     @Test
-    void whatIsNewIsHeldBackUntilAllMembersKnowItAndRollingBackWorksUntilItWasUsed() throws Exception {
+    void whatIsNewIsHeldBackUntilAMajorityKnowsItAndRollingBackWorksUntilItWasUsed() throws Exception {
         Options options = Options.parse("upgrade", new String[] {
             "upgrade",
             "--jvm-options",
             String.join(
                     " ",
                     QuickStart.options(
-                            "-Xmx512m", "-Draftify.snapshot.entries=25", "-Draftify.deployment.standby=false"))
+                            "-Xmx512m", "-Draftify.snapshot.entries=25"))
         });
         try (SampleCluster cluster = new SampleCluster(options)) {
             Path next = NextBuild.of(options.jar(), options.work().getParent());
@@ -63,10 +63,6 @@ class UpgradeIT {
             sellAndRefund(n2, 30);
             assertEqualStates(cluster);
             restart(cluster, n2, next);
-            assertThat(join(n2)).satisfies(refused -> {
-                assertThat(refused.statusCode()).isEqualTo(503);
-                assertThat(refused.body()).contains("waitlist.join", "n3").doesNotContain("n1");
-            });
 
             restart(cluster, n1, options.jar());
             sellEverywhere(cluster);
