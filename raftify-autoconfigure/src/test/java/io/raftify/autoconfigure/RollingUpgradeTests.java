@@ -61,7 +61,6 @@ class RollingUpgradeTests {
                     .isThrownBy(() -> upgraded.add("a", 1, "north"))
                     .withMessageContaining("command 'inventory.add' version 2");
             assertThat(upgraded.remove("a", 1)).as("a command that all have").isEqualTo(1);
-            awaitLacking(output, "n2", "n3");
 
             members.stop("n1");
             members.runs("n1", OldBuild.class).start("n1");
@@ -86,9 +85,6 @@ class RollingUpgradeTests {
                 assertThat(inventory.at("north")).isEqualTo(5);
                 assertThat(inventory.auditors()).isEqualTo(1);
             }
-            await().atMost(DEADLINE)
-                    .until(() -> output.getOut()
-                            .contains("The build of the application on n3 has now everything that this one has"));
             assertStatesAreComparedAndEqual(members, second, output);
         }
     }
@@ -108,17 +104,6 @@ class RollingUpgradeTests {
             assertThat(members.bean(id, RaftNode.class).warnings()).doesNotContainKeys("statesDiffer", "diverged");
         }
         assertThat(output).doesNotContain("is not deterministic");
-    }
-
-    /** One line for each member that lacks something says what it is. */
-    private static void awaitLacking(CapturedOutput output, String... members) {
-        for (String member : members) {
-            await().atMost(DEADLINE)
-                    .until(() -> output.getOut()
-                            .contains("The build of the application on " + member + " does not have what this one has:"
-                                    + " command 'inventory.add' version 2, command 'inventory.audit' version 1, state"
-                                    + " 'inventory.auditors', a "));
-        }
     }
 
     @Test

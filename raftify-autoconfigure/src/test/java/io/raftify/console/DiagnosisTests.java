@@ -62,6 +62,20 @@ class DiagnosisTests {
     }
 
     @Test
+    void pendingUpgradeIsOneNoteWithTheTextOfItsWarning() {
+        String warning = "The cluster is at format level 4, so it lacks a feature.";
+        Diagnosis diagnosis = new Diagnosis(status(Role.LEADER, "n1", null, HEALTHY), List.of(), NO_PLAN);
+
+        diagnosis.checkWarnings(Map.of("upgradePending", warning), Set.of());
+
+        assertThat(diagnosis.findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(Diagnosis.Severity.NOTE);
+            assertThat(finding.title()).isEqualTo("A format upgrade is pending");
+            assertThat(finding.detail()).contains("it lacks a feature");
+        });
+    }
+
+    @Test
     void peerWithAFullDiskReplacesNoOther() throws IOException {
         Map<String, Impairment> full = Map.of("n2", Impairment.LOW_DISK_SPACE);
 
