@@ -36,7 +36,6 @@ public final class DeployBenchmark {
             The row busy-changed deploys a changed rule under that load.
             With --jvm -Dbenchmarks.snapshot-seconds=7, every snapshot takes that much longer.
             With BENCHMARKS_BASELINE set to a compiled checkout, every row also measures that.
-            The rows canary and changed need a baseline of preview 5 or later.
             """;
 
     private static final List<String> ROWS =

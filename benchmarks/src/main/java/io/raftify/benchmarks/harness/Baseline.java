@@ -27,10 +27,7 @@ public record Baseline(Path checkout) {
         return Stream.of(modules).map(module -> classes(checkout, module).toString());
     }
 
-    /**
-     * Up to preview 4, every module is at the top level. The POM decides, because a checkout keeps the build output of the layout that it
-     * had before.
-     */
+    /** Some modules are at the top level. */
     private static Path classes(Path checkout, String module) {
         Path nested = checkout.resolve("modules/raftify-" + module);
         Path directory = Files.exists(nested.resolve("pom.xml")) ? nested : checkout.resolve("raftify-" + module);

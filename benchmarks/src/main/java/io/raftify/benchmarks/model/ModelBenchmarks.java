@@ -59,8 +59,8 @@ public final class ModelBenchmarks {
         for (String size : sizes.length > 0 ? sizes : new String[] {"300", "3000"}) {
             Path directory = Files.createTempDirectory("raftify-model");
             try {
-                // Preview 4 cannot start with linked classes.
-                generate(Integer.parseInt(size), baseline == null, directory);
+                
+                generate(Integer.parseInt(size), directory);
                 Map<String, List<long[]>> figures = new LinkedHashMap<>();
                 for (int round = 0; round < ROUNDS; round++) {
                     for (Map.Entry<String, String> process : classPaths.entrySet()) {
@@ -76,12 +76,12 @@ public final class ModelBenchmarks {
         }
     }
 
-    /** If linked, each class has 1.5 two-way associations, and every class leads to every other. */
-    private static void generate(int classes, boolean linked, Path directory) throws IOException {
+    /** Each class has 1.5 two-way associations, and every class leads to every other. */
+    private static void generate(int classes,  Path directory) throws IOException {
         List<StringBuilder> fields =
                 Stream.generate(StringBuilder::new).limit(classes).toList();
         Random random = new Random(1);
-        for (int link = 1; linked && link < classes * 3 / 2; link++) {
+        for (int link = 1; link < classes * 3 / 2; link++) {
             int child = link < classes ? link : random.nextInt(classes);
             int parent = random.nextInt(Math.min(link, classes));
             fields.get(child).append("E%d parent%d;".formatted(parent, link));
@@ -108,7 +108,7 @@ public final class ModelBenchmarks {
                 };
             }
         }
-        """.formatted(linked ? SAVE_CYCLE : "repository.save1(new E1());"));
+        """.formatted(SAVE_CYCLE));
         Path file = Files.writeString(directory.resolve("Shop.java"), source);
         if (ToolProvider.getSystemJavaCompiler()
                         .run(

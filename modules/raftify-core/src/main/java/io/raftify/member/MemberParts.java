@@ -73,6 +73,11 @@ public record MemberParts(
 
     /** Creates a member that is not started yet and derives cluster time from the given clock. */
     public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine, MemberClock clock) {
-        return new Member(settings, stateMachine, this, new FailStop(), clock, FormatLevel.HIGHEST);
+        return create(settings, stateMachine, clock, FormatLevel.HIGHEST);
+    }
+
+    /** Creates a member that can apply format levels up to the given one. A test can thereby raise a cluster that has the highest level. */
+    public RaftNode create(RaftNodeSettings settings, StateMachine stateMachine, MemberClock clock, int highestLevel) {
+        return new Member(settings, stateMachine, this, new FailStop(), clock, highestLevel);
     }
 }

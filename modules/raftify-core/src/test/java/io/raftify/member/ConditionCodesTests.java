@@ -36,7 +36,7 @@ class ConditionCodesTests {
     }
 
     @Test
-    void refusalHasItsCodeAndThePhraseOfTheReleases() {
+    void refusalHasItsCodeAndItsCause() {
         ByteString query = MemberQuery.newBuilder()
                 .setAddress("localhost:1")
                 .setCluster("another")

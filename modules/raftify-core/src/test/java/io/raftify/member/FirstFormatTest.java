@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.consensus.Outcome;
+import io.raftify.member.peers.MemberClock;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.member.wire.ProposalAnswer;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +41,22 @@ class FirstFormatTest {
 
     /** Of a call that was made when the files were written. */
     private static final CallKey KEY = new CallKey("order 17".getBytes(UTF_8), 1, "2 pens".getBytes(UTF_8));
+
+    /** Runs before the day on which the files were written. With the real date, their key would expire at the first entry. */
+    private static final MemberClock EARLY = new MemberClock() {
+        private final long sinceThen =
+                SYSTEM.wallMillis() - Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+
+        @Override
+        public long wallMillis() {
+            return SYSTEM.wallMillis() - sinceThen;
+        }
+
+        @Override
+        public long monotonicMicros() {
+            return SYSTEM.monotonicMicros();
+        }
+    };
 
     @Test
     void a_member_goes_on_with_a_data_directory_of_the_first_format(@TempDir Path directory) throws Exception {
@@ -122,16 +141,20 @@ class FirstFormatTest {
     }
 
     private static RaftNode member(Path directory, Ledger ledger) {
-        RaftNode node = RaftNode.create(
-                RaftNodeSettings.builder()
-                        .nodeId("n1")
-                        .clusterName("test")
-                        .dataDir(directory)
-                        .peer(
-                                "n1",
-                                new PeerAddress("127.0.0.1", FreePorts.find(1).get(0)))
-                        .build(),
-                ledger);
+        RaftNode node = JRaftNodeProvider.parts()
+                .create(
+                        RaftNodeSettings.builder()
+                                .nodeId("n1")
+                                .clusterName("test")
+                                .dataDir(directory)
+                                .peer(
+                                        "n1",
+                                        new PeerAddress(
+                                                "127.0.0.1", FreePorts.find(1).get(0)))
+                                .build(),
+                        ledger,
+                        EARLY);
+        node.limitFormatLevel(4);
         node.start();
         return node;
     }

@@ -207,18 +207,19 @@ class OperatorMistakesTests {
     void newMemberIsToldHowToJoinAndNeedsTheFormatLevel() {
         try (LoggedWarnings identity = new LoggedWarnings(DiskIdentity.class);
                 LoggedWarnings transport = new LoggedWarnings(GrpcMemberTransport.class);
-                TestCluster cluster = TestCluster.of(1, directory).startAll()) {
+                TestCluster cluster =
+                        TestCluster.of(1, directory).withHighestLevel(5).startAll()) {
             cluster.leader().write("first");
             cluster.leader().node.upgradeFormat(DEADLINE).join();
             cluster.list("n2");
-            cluster.beforeStart(member -> member.node.limitFormatLevel(2)).start("n2");
+            cluster.beforeStart(member -> member.node.limitFormatLevel(4)).start("n2");
             await().atMost(DEADLINE)
                     .until(() ->
                             !identity.lines().isEmpty() && !transport.lines().isEmpty());
             assertThat(identity.lines()).anyMatch(line -> line.contains("raftify add n2"));
             assertThat(transport.lines()).anyMatch(line -> line.contains("raftify add"));
 
-            assertRejected(add(cluster, "n2"), "format level 4");
+            assertRejected(add(cluster, "n2"), "format level 5");
             assertThat(cluster.leader().status().peers()).isEmpty();
         }
     }

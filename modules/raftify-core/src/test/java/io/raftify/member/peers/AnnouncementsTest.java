@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.TestCluster;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
@@ -130,19 +131,16 @@ class AnnouncementsTest {
     }
 
     @Test
-    void partsBeyondTheReleasedLimitTravelBesideTheAnnouncement() {
+    void partsThatPreview11SendsBesideTheAnnouncementAreHeard() {
         n1.announce("build", new byte[40_000]);
-        n1.announce("a large one", new byte[400_000]);
-        n1.announce("digest", new byte[100]);
         MemberQuery.Builder query = MemberQuery.newBuilder();
         n1.ask("n2", query);
-        n2.announce("large", new byte[400_000]);
+        query.addMorePartsBuilder().setName("a large one").setContent(ByteString.copyFrom(new byte[400_000]));
 
-        exchange();
+        n2.asked("n1", query.build(), MemberReport.newBuilder());
 
-        assertThat(query.getAnnouncement().getPartsList()).extracting("name").containsExactly("build", "digest");
+        assertThat(n2.announced("n1", "build")).hasSize(40_000);
         assertThat(n2.announced("n1", "a large one")).hasSize(400_000);
-        assertThat(n1.announced("n2", "large")).hasSize(400_000);
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +27,7 @@ class ClusterTimeTests {
 
     private final Map<String, Node> running = new TreeMap<>();
     private final Map<String, Long> skews = new HashMap<>();
-    private final Set<String> previousRelease = new TreeSet<>();
+
     private final LogTime log = new LogTime();
     private Set<String> voters = Set.of("n1", "n2", "n3");
     private long realTime = 1_800_000_000_000L;
@@ -69,9 +68,7 @@ class ClusterTimeTests {
 
     private MemberReport report(String id) {
         MemberReport.Builder report = MemberReport.newBuilder();
-        if (!previousRelease.contains(id)) {
-            time(id).describe(report);
-        }
+        time(id).describe(report);
         return report.build();
     }
 
@@ -91,12 +88,8 @@ class ClusterTimeTests {
 
     /** The time with which a command is applied. */
     private long command(String proposer, String leader) throws IOException {
-        long proposed = previousRelease.contains(proposer)
-                ? running.get(proposer).wallMillis()
-                : time(proposer).proposalMillis();
-        long appended = previousRelease.contains(leader)
-                ? proposed
-                : time(leader).appendMillis().orElse(proposed);
+        long proposed = time(proposer).proposalMillis();
+        long appended = time(leader).appendMillis().orElse(proposed);
         long applied = log.advance(proposer, appended);
         running.values().forEach(node -> node.time.update());
         return applied;
@@ -226,39 +219,6 @@ class ClusterTimeTests {
         time("n1").reported("n2", report, requestedAt);
         time("n1").reported("n3", report, requestedAt);
         assertThat(time("n1").skew()).isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {HOUR, -HOUR})
-    void upgradedMajorityIsProtectedInAMixedCluster(long skew) throws IOException {
-        previousRelease.add("n3");
-        skews.put("n3", skew);
-        start("n1", "n2", "n3");
-        assertThat(command("n3", "n1")).isEqualTo(realTime);
-        skews.clear();
-        skews.put("n1", skew);
-        pass(10);
-        assertThat(command("n1", "n3")).isEqualTo(realTime);
-    }
-
-    @Test
-    void leaderKeepsTheProposersTimeAfterTheOthersWereRolledBack() throws IOException {
-        start("n1", "n2", "n3");
-        previousRelease.addAll(Set.of("n2", "n3"));
-        skews.put("n1", HOUR);
-        pass(1);
-        assertThat(command("n2", "n1")).isEqualTo(realTime);
-        assertThat(time("n1").skew()).isNull();
-    }
-
-    @Test
-    void proposalsDoNotConfirmTheWrongClockOfALeaderOfThePreviousRelease() throws IOException {
-        previousRelease.add("n3");
-        skews.put("n3", 48 * HOUR);
-        start("n1", "n2", "n3");
-        command("n3", "n3");
-        command("n1", "n3");
-        assertThat(log.agreed()).isEqualTo(realTime);
     }
 
     @Test

@@ -22,19 +22,6 @@ class PeerRefusalTests {
     }
 
     @Test
-    void releasedRefusalIsRecognizedByItsPhrase() {
-        String otherCluster =
-                "n1 belongs to another cluster than n2, which has the same name: a member joins with an empty"
-                        + " data directory";
-
-        assertThat(received(otherCluster)).isEqualTo(PeerRefusal.OTHER_CLUSTER);
-        assertThat(received(otherCluster + "; a recovery has replaced that cluster"))
-                .isEqualTo(PeerRefusal.RECOVERED);
-        assertThat(received("n2 has its state from a backup, and waits to begin a new cluster"))
-                .isEqualTo(PeerRefusal.RESTORED);
-    }
-
-    @Test
     void aRestoreAtStartupAsksForNoRecoveryAndKeepsTheReleasedCode() {
         String sent = PeerRefusal.FINISHING_RESTORE.withCode("n2 has its state from a backup");
 

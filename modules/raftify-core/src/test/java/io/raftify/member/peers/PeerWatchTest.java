@@ -67,6 +67,7 @@ class PeerWatchTest {
                 .setLastIndex(12)
                 .setCommitIndex(11)
                 .setAppliedIndex(10)
+                .setDiverged(false)
                 .build();
     }
 
@@ -133,17 +134,11 @@ class PeerWatchTest {
     }
 
     @Test
-    void divergenceIsRecognizedByItsFlagOrByTheReleasedPhrase() {
-        MemberReport.Builder reworded = inTerm(3).toBuilder().setParked("its digest is wrong");
-        MemberReport.Builder released =
-                inTerm(3).toBuilder().setParked("the state of member n3 differs from that of n1");
-        reports.put("n2", reworded.build().toByteString());
-        reports.put("n3", released.build().toByteString());
-        watch.ask(true);
-        assertThat(watch.diverged()).containsExactly("n3");
+    void divergenceIsRecognizedByItsFlag() {
+        MemberReport.Builder parked = inTerm(3).toBuilder().setParked("the state of member n3 differs from that of n1");
+        reports.put("n3", parked.build().toByteString());
+        reports.put("n2", parked.setDiverged(true).build().toByteString());
 
-        reports.put("n2", reworded.setDiverged(true).build().toByteString());
-        reports.put("n3", released.setDiverged(false).build().toByteString());
         watch.ask(true);
 
         assertThat(watch.diverged()).containsExactly("n2");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.raftify.member.FreePorts;
 import io.raftify.member.Ledger;
 import io.raftify.member.LoggedWarnings;
@@ -181,10 +182,20 @@ class FounderGuardTests {
     }
 
     @Test
-    void callerOfThePreviousReleaseRejectsTheStartAndIsRemembered() {
+    void callerThatKnowsAnotherDiskRejectsTheStartAndIsRemembered() {
         start(1, 1).close();
-        try (MemberTransport namesNoDisk = new GrpcMemberTransport(settings(2, 1, 2))) {
-            namesNoDisk.start((peer, kind, payload, responder) -> responder.refuse("not expected"));
+        try (MemberTransport caller = new GrpcMemberTransport(settings(2, 1, 2))) {
+            caller.start(new MemberTransport.InboundHandler() {
+                @Override
+                public void receive(String peer, int kind, ByteString payload, MemberTransport.Responder responder) {
+                    responder.refuse("not expected");
+                }
+
+                @Override
+                public String knownDisk(String peer) {
+                    return "its former disk";
+                }
+            });
             assertEmptyFounderIsRejected();
         }
         assertThatThrownBy(() -> start(1, 1)).hasMessageContaining("would create a second cluster");

@@ -2,6 +2,8 @@ package io.raftify.chaos.phase;
 
 import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.MemberParts;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.member.peers.MemberClock;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.transport.FaultyTransport;
@@ -36,7 +38,7 @@ final class Host {
                             MemberParts::openStore,
                             this::connect,
                             JRaftNodeProvider.parts().engines())
-                    .create(settings, ledger);
+                    .create(settings, ledger, MemberClock.SYSTEM, FormatLevel.LOWEST + 1);
         }
 
         private synchronized MemberTransport connect(RaftNodeSettings effective) {

@@ -2,6 +2,7 @@ package io.raftify.chaos.phase;
 
 import io.raftify.chaos.phase.Hold.Point;
 import io.raftify.chaos.round.Await;
+import io.raftify.member.common.FormatLevel;
 import io.raftify.node.ClusterChange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -136,7 +137,7 @@ enum Phase {
     FORMAT_UPGRADE {
         @Override
         void prepare(PhaseCluster cluster) {
-            cluster.hosts().forEach(host -> host.start(run -> run.node.limitFormatLevel(2)));
+            cluster.hosts().forEach(host -> host.start(run -> run.node.limitFormatLevel(FormatLevel.LOWEST)));
             cluster.awaitReady(cluster.hosts());
             cluster.write(cluster.leader(), 1);
             cluster.hosts().forEach(Host::stop);
