@@ -1,6 +1,6 @@
 /**
  * Runs generated types and values through one release, and writes down all that can be observed. It uses only the supported API of
- * preview 7 and the stored formats. It is outside {@code io.raftify}, so that raftify treats it like any application.
+ * the last release and the stored formats. It is outside {@code io.raftify}, so that raftify treats it like any application.
  */
 @NullMarked
 package com.example.values;

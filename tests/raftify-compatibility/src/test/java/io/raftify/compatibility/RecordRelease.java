@@ -21,8 +21,9 @@ class RecordRelease {
         Release release = Release.latest();
         Path baseline = Files.createDirectories(release.directory());
         Path log = Path.of("target", "record-release.log").toAbsolutePath();
+        List<Path> classPath = ReleaseBuild.of(release).recorderClassPath();
         ProcessBuilder recorder = Jvm.command(
-                ReleaseBuild.of(release).recorderClassPath(),
+                classPath,
                 RecordRelease.class,
                 List.of(
                         baseline.toString(),
@@ -32,6 +33,7 @@ class RecordRelease {
         assertThat(Jvm.succeeds(recorder.directory(work.toFile()), log))
                 .as("recorder succeeded; see %s", log)
                 .isTrue();
+        HotelRecorder.record(release, classPath, work.resolve("hotel"));
     }
 
     /** Runs on the class path of the release, in an empty directory. */
@@ -45,7 +47,13 @@ class RecordRelease {
         SerialVersions.write(baseline.resolve(SerialVersions.FILE), SerialVersions.neededByFiles(api.keySet()));
         SerialSamples.write(baseline.resolve(SerialSamples.FILE));
         for (String store : Release.latest().stores()) {
-            DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
+            if (Release.latest().levels().contains(1)) {
+                DataRecorder.record(store, Path.of(store), Files.createDirectories(baseline.resolve(store)));
+            }
+            for (int level : Release.latest().levels()) {
+                String name = JournalRecorder.directory(store, level);
+                JournalRecorder.record(store, level, Path.of(name), Files.createDirectories(baseline.resolve(name)));
+            }
             for (int level : Release.latest().tableLevels()) {
                 String tables = DataRecorder.tablesDirectory(store, level);
                 DataRecorder.recordTables(

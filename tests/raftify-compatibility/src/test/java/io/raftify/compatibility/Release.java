@@ -22,11 +22,21 @@ record Release(String name, String revision, int formatLevel) {
     static final Release PREVIEW_8 = new Release("preview-8", "293261dc", 4);
     static final Release PREVIEW_9 = new Release("preview-9", "2bec24e1", 4);
     static final Release PREVIEW_10 = new Release("preview-10", "ed28f52f", 4);
+    static final Release PREVIEW_11 = new Release("preview-11", "69fa434e", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
         return List.of(
-                PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7, PREVIEW_8, PREVIEW_9, PREVIEW_10);
+                PREVIEW_2,
+                PREVIEW_3,
+                PREVIEW_4,
+                PREVIEW_5,
+                PREVIEW_6,
+                PREVIEW_7,
+                PREVIEW_8,
+                PREVIEW_9,
+                PREVIEW_10,
+                PREVIEW_11);
     }
 
     /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
@@ -80,9 +90,20 @@ record Release(String name, String revision, int formatLevel) {
         return all().indexOf(this) >= all().indexOf(PREVIEW_10);
     }
 
-    /** The format levels with tables that the release supports. */
+    /** Journals and {@code @Added} came with preview 11. */
+    boolean hasJournals() {
+        return all().indexOf(this) >= all().indexOf(PREVIEW_11);
+    }
+
+    /** The format levels that the release can write. Preview 11 is the last one that writes those below 4. */
+    List<Integer> levels() {
+        int lowest = all().indexOf(this) > all().indexOf(PREVIEW_11) ? 4 : 1;
+        return IntStream.rangeClosed(lowest, formatLevel).boxed().toList();
+    }
+
+    /** Those of the {@link #levels} that have tables. */
     List<Integer> tableLevels() {
-        return IntStream.rangeClosed(2, formatLevel).boxed().toList();
+        return levels().stream().filter(level -> level >= 2).toList();
     }
 
     List<String> stores() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * This version treats every value as preview 7 does. A refused {@code put} is an outcome, so any difference can split a cluster of both.
+ * This version treats every value as the last release does. A refused {@code put} is an outcome, so any difference can split a cluster of both.
  * Generated types and edge values go through each position on both, and must give the same bytes, hashes, results, warnings and
  * refusals. Add a type that needs care to {@code src/test/resources/generated/edge-types.txt}.
  */
@@ -68,20 +68,20 @@ class ReleasedValuesTests {
             new Expected(Step.END, Aspect.RETURNED, "inexactValues", 1));
 
     @Test
-    void generatedValuesAreTreatedAsOnPreview7() throws Exception {
+    void generatedValuesAreTreatedAsOnTheLastRelease() throws Exception {
         System.out.println("-Draftify.test.seed=" + SEED);
-        ReleaseBuild build = ReleaseBuild.of(Release.PREVIEW_7);
-        List<Path> preview7 = withKotlin(build.recorderClassPath(), build);
+        ReleaseBuild build = ReleaseBuild.of(Release.latest());
+        List<Path> lastRelease = withKotlin(build.recorderClassPath(), build);
         List<Path> current = withKotlin(Jvm.classPath(), build);
         Generator generator = new Generator(SEED);
         for (int round = 1; round <= ROUNDS; round++) {
             List<GeneratedCase> cases = generator.nextRound();
             FileSystemUtils.deleteRecursively(WORK);
-            Path application = CaseCompiler.compile(cases, Jvm.join(preview7), WORK);
+            Path application = CaseCompiler.compile(cases, Jvm.join(lastRelease), WORK);
 
-            run(cases.size(), join(application, preview7), join(application, current));
+            run(cases.size(), join(application, lastRelease), join(application, current));
 
-            List<Observation> released = observationsOf("preview-7");
+            List<Observation> released = observationsOf("released");
             assertSame(released, observationsOf("current"), cases, round);
             assertThat(EXPECTED)
                     .allSatisfy(expected -> assertThat(expected.countIn(released))
@@ -101,8 +101,8 @@ class ReleasedValuesTests {
         return classPath;
     }
 
-    private static void run(int cases, String preview7, String current) throws InterruptedException {
-        List<String> arguments = List.of(String.valueOf(cases), preview7, "preview-7", current, "current");
+    private static void run(int cases, String lastRelease, String current) throws InterruptedException {
+        List<String> arguments = List.of(String.valueOf(cases), lastRelease, "released", current, "current");
         ProcessBuilder both = Jvm.command(
                 List.of(Path.of("target", "test-classes").toAbsolutePath()),
                 List.of("-Xmx1g"),
@@ -128,8 +128,8 @@ class ReleasedValuesTests {
                         """
                         The releases differ in round %d of -Draftify.test.seed=%d. All sources and observations are in %s.
 
-                        Preview 7: %s
-                        Current:   %s
+                        Released: %s
+                        Current:  %s
 
                         %s""",
                         round,

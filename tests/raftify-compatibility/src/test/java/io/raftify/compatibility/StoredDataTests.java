@@ -31,7 +31,8 @@ class StoredDataTests {
     }
 
     static Stream<Arguments> withEachStore(Stream<Release> releases) {
-        return releases.flatMap(release -> release.stores().stream().map(store -> Arguments.of(release, store)));
+        return releases.filter(release -> release.levels().contains(1))
+                .flatMap(release -> release.stores().stream().map(store -> Arguments.of(release, store)));
     }
 
     @Tag("slow")

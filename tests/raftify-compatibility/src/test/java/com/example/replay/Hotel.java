@@ -1,33 +1,21 @@
 package com.example.replay;
 
-import static io.raftify.test.RaftifyAssertions.assertThatBean;
-import static org.awaitility.Awaitility.await;
-
 import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.node.RaftNode;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Validator;
 import jakarta.validation.constraints.Positive;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.DayOfWeek;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.EnableCaching;
@@ -48,94 +36,19 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RestController;
 
-/** An application of preview 5, whose command stores what it observes of each rule that has changed since. */
+/**
+ * An application whose command stores what it observes of each rule that differs between releases or format levels. Each baseline has the
+ * class files that wrote its log. {@link HotelRun} calls those too, so keep the signatures that it uses.
+ */
 @EnableAutoConfiguration
 @Import({Hotel.Desk.class, Hotel.Helpers.class})
 public class Hotel {
 
-    /** Takes a data directory and idempotency keys. Writes the answer for each key to a file of that name, and ends like a killed process. */
-    public static void main(String[] arguments) throws IOException {
-        Path data = Path.of(arguments[0]);
-        try {
-            if (Files.exists(data)) {
-                List<String> replayed = new ArrayList<>();
-                assertThatBean(Desk.class).with(Helpers.class).replays(data, desk -> replayed.addAll(desk.notes()));
-                Files.write(Path.of("test-kit"), replayed);
-            }
-            serve(data, List.of(arguments).subList(1, arguments.length));
-        } catch (RuntimeException | AssertionError failure) {
-            failure.printStackTrace();
-            Runtime.getRuntime().halt(1);
-        }
-        Runtime.getRuntime().halt(0);
-    }
-
-    private static void serve(Path data, List<String> keys) throws IOException {
-        ApplicationContext member = SpringApplication.run(Hotel.class, "--raftify.data-dir=" + data);
-        RaftNode node = member.getBean(RaftNode.class);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> node.status().caughtUp() || node.status().parked() != null);
-        Desk desk = member.getBean(Desk.class);
-        Files.write(Path.of("state"), desk.notes());
-        for (String key : keys) {
-            Stay stay = new Stay();
-            stay.discount = 30;
-            Stay booked = desk.book(key, stay);
-            booked.notes.add("transient result: " + booked.discount);
-            Files.write(Path.of(key), booked.notes);
-        }
-    }
-
-    /** Lets a test call the members of a cluster. */
-    @RestController
-    static class Reception implements SmartInitializingSingleton {
-        @Autowired
-        private Desk desk;
-
-        @Autowired
-        private RaftNode node;
-
-        private CompletableFuture<List<String>> firstAnswer;
-
-        /** Asks while the member catches up, which is before its web server starts and before it compares a digest. */
-        @Override
-        public void afterSingletonsInstantiated() {
-            firstAnswer = CompletableFuture.supplyAsync(() -> await().atMost(Duration.ofMinutes(5))
-                    .pollInterval(Duration.ofMillis(20))
-                    .dontCatchUncaughtExceptions()
-                    .ignoreExceptions()
-                    .until(() -> node.status().leaderId() == null ? null : desk.notes(), Objects::nonNull));
-        }
-
-        @GetMapping("/first-answer")
-        List<String> firstAnswer() {
-            return firstAnswer.join();
-        }
-
-        @PostMapping("/hotel/{key}")
-        List<String> book(@PathVariable String key) {
-            return desk.book(key, new Stay()).notes;
-        }
-
-        @PostMapping("/guests/{guest}")
-        List<String> greet(@PathVariable String guest) {
-            return desk.greet(guest);
-        }
-
-        @GetMapping("/hotel")
-        List<String> notes() {
-            return desk.notes();
-        }
-    }
-
     static class Stay {
         Set<DayOfWeek> nights = EnumSet.of(DayOfWeek.MONDAY);
         List<String> notes = new ArrayList<>();
+        int rooms;
         transient int discount;
     }
 
@@ -156,7 +69,7 @@ public class Hotel {
         public Stay book(@IdempotencyKey String key, Stay stay) {
             notes.clear();
             note("own message", () -> clerk.check(new Party(0, 0)));
-            note("generated message", () -> clerk.count(0, 0));
+            note("generated message", () -> clerk.count(0, stay.rooms));
             note("retry", () -> clerk.pick(List.of(1, 2).iterator()));
             note("transaction", clerk::isInTransaction);
             note("limit", () -> clerk.price(new Party(2, 1)));
@@ -165,13 +78,6 @@ public class Hotel {
             stay.notes.addAll(notes);
             stay.discount = 5;
             return stay;
-        }
-
-        /** Has the same effect in every release. */
-        @ReplicatedCommand("desk.greet")
-        public List<String> greet(String guest) {
-            notes.add("guest: " + guest);
-            return List.copyOf(notes);
         }
 
         private void note(String rule, Supplier<Object> call) {
