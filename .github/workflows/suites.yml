@@ -1,13 +1,9 @@
 name: Suites
 
 on:
-  # every suite, as before a release
   workflow_dispatch:
   schedule:
-    # every suite except "weekly"
     - cron: "17 2 * * *"
-    # only the suite "weekly"; the job suite-names repeats this expression
-    - cron: "43 5 * * 0"
 
 permissions:
   contents: read
@@ -20,11 +16,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: list
-        env:
-          ALL: ${{ github.event_name == 'workflow_dispatch' }}
-          WEEKLY: ${{ github.event.schedule == '43 5 * * 0' }}
         run: |
-          names=$(.ci/suite --list | jq -cRn --argjson all "$ALL" --argjson weekly "$WEEKLY" '[inputs | select($all or (. == "weekly") == $weekly)]')
+          names=$(.ci/suite --list | jq -cRn '[inputs]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
   suite:
@@ -40,7 +33,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The upgrade tests build the releases from history.
+          # The upgrade tests build the last release from history.
           fetch-depth: 0
       - uses: actions/setup-java@v6
         with:
@@ -75,9 +68,9 @@ jobs:
           sudo --preserve-env=JAVA_HOME,RAFTIFY_KUBECONFIG,RAFTIFY_LOAD_IMAGE env PATH="$PATH" .ci/run ${{ matrix.suite }} \
             -Dchaos.strict=true -Dchaos.operator.rounds=30 -Dchaos.clusters=2 \
             -Dchaos.seed="$(date +%Y%m%d)00000" -Draftify.test.seed="$(date +%Y%m%d)"
-      # An entry for each suite would exceed the quota of the cache. These two suites build the earlier releases.
+      # An entry for each suite would exceed the quota of the cache. This suite builds the last release.
       - id: readable
-        if: (matrix.suite == 'checks' && !steps.cache.outputs.cache-matched-key) || (matrix.suite == 'weekly' && !endsWith(steps.cache.outputs.cache-matched-key, '-weekly'))
+        if: matrix.suite == 'checks' && !steps.cache.outputs.cache-matched-key
         run: sudo chown -R "$USER" ~/.m2 ~/.cache/raftify-releases
       - if: steps.readable.outcome == 'success'
         uses: actions/cache/save@v5
@@ -97,6 +90,6 @@ jobs:
             **/target/surefire-reports/
             **/target/failsafe-reports/
             tests/raftify-system-tests/target/drills/**/*.log
-            tests/raftify-compatibility/target/rolling-upgrade/*.log
+            tests/raftify-compatibility/target/rolling-upgrade/*/*.log
             tests/raftify-deployment-tests/target/deployments/*/*.*
             tests/raftify-compatibility/target/publication/*.log

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>raftify-compatibility</artifactId>
   <name>raftify: compatibility tests</name>
-  <description>Checks this version against the API and stored data of earlier releases. Never deployed.</description>
+  <description>Checks this version against the API of the last release and the stored data of all releases. Never deployed.</description>
 
   <properties>
     <!-- This module is built last, so it has the machine to itself. -->

@@ -36,8 +36,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Runs the startup checks over beans, each in a context of its own and without a member. It uses only the API of preview 2 and no other
- * class of this module, so that it runs on the class path of any release.
+ * Runs the startup checks over beans, each in a context of its own and without a member. It uses only the API of the last release and no other
+ * class of this module, so that it runs on the class path of that release.
  */
 final class BeanStarter {
 

@@ -12,15 +12,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Uses the {@link Invoices} through one client of a release and one of this version, while the members change their version. */
+/** Uses the {@link Invoices} through one client of the last release and one of this version, while the members change their version. */
 final class Clients {
 
-    static final String[] MEMBER_OPTIONS = {
-        InvoiceDesk.OPTION,
-        "--raftify.service.enabled=true",
-        "--raftify.service.coordination=true",
-        "--invoices.tick=1s"
-    };
+    static final List<String> MEMBER_OPTIONS = List.of(
+            InvoiceDesk.OPTION,
+            "--raftify.service.enabled=true",
+            "--raftify.service.coordination=true",
+            "--invoices.tick=1s");
 
     private final List<MemberProcess> members;
     private final List<MemberProcess> clients;

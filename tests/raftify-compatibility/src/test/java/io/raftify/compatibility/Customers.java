@@ -64,7 +64,7 @@ class Customers {
                         && bucket(customer).getAvailableTokens() == CAPACITY - consumed(customer));
     }
 
-    /** Whether some rows have yet to move to disk. Not available on a release without format level 3. */
+    /** Whether some rows have yet to move to disk. */
     @GetMapping("/customers/moving")
     Object moving() throws ReflectiveOperationException {
         Object table = beans.getBean("raftifyValues");

@@ -43,6 +43,9 @@ final class DataRecorder {
     /** Keys at that level expire by cluster time, which follows the date of the test run. */
     static final KeyPolicy LASTING_KEYS = new KeyPolicy(Duration.ofDays(3650), Duration.ofHours(1), 1L << 30);
 
+    /** Lets this version open data below format level 4. */
+    static final String RAISE_TO_LEVEL_4 = "--raftify.format.max-level=4";
+
     static final List<String> FEATURE_KEYS = List.of("logged", "merged", "unmerged");
     static final String TABLES_FILE = "n1/tables/.*\\.lmdb";
     static final String PROOF_FILE = "replay/exposed.v1";

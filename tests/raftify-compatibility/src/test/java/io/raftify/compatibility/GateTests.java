@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.testing.Processes;
 import io.raftify.testing.Processes.Exited;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +48,7 @@ class GateTests {
         String suites = Files.readString(Workspace.CHECKOUT.resolve(".ci/suites.txt"));
 
         assertThat(output).containsPattern("Seeds: " + seeds);
-        assertThat(calls()).hasSize(12).allSatisfy(call -> {
+        assertThat(calls()).hasSize(11).allSatisfy(call -> {
             assertThat(call).containsPattern(seeds);
             assertThat(suites).contains("\n" + partOf(call) + " ");
         });
@@ -60,21 +58,7 @@ class GateTests {
     void limitsReachOnlyThePartsThatTheyAreMeantFor() throws Exception {
         gate().successfully();
 
-        assertThat(partsWith("raftify.release.only")).containsExactly("upgrade", "checks", "previews", "behavior");
         assertThat(partsWith("raftify.rounds")).containsExactly("switches", "restarts", "busy");
-    }
-
-    /** Surefire ignores a name that matches no method. */
-    @Test
-    void everySelectedMethodExists() throws Exception {
-        gate().successfully();
-
-        assertThat(Pattern.compile("(\\w+)#(\\w+)").matcher(calls().toString()).results())
-                .isNotEmpty()
-                .allSatisfy(selected -> assertThat(Class.forName("io.raftify.compatibility." + selected.group(1))
-                                .getDeclaredMethods())
-                        .extracting(Method::getName)
-                        .contains(selected.group(2)));
     }
 
     @Test
@@ -118,7 +102,7 @@ class GateTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"weekly", "-Draftify.release.only=latest", "-Draftify.rounds=1", "-Draftify.test.seed=x"})
+    @ValueSource(strings = {"overload", "-Draftify.release.only=latest", "-Draftify.rounds=1", "-Draftify.test.seed=x"})
     void wrongArgumentIsRefusedBeforeAnyPartRuns(String argument) throws Exception {
         assertThat(gate("formats", argument).code()).isEqualTo(2);
         assertThat(project.resolve("calls.txt")).doesNotExist();

@@ -6,6 +6,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -104,17 +106,21 @@ final class JavaApi {
             }
             String name = type.getFullyQualifiedName();
             collect(name, type, found);
+            if (type.getNewClass().isEmpty()) {
+                continue;
+            }
             collect(name, type.getSuperclass(), found);
             type.getInterfaces()
                     .forEach(each -> collect(name + " implements " + each.getFullyQualifiedName(), each, found));
             type.getFields().forEach(each -> collect(name + "." + each.getName(), each, found));
             type.getConstructors().forEach(each -> {
-                collect(name + " constructor", each, found);
-                each.getParameters().forEach(parameter -> collect(name + " constructor", parameter, found));
+                String place = name + " constructor" + parametersOf(each);
+                collect(place, each, found);
+                each.getParameters().forEach(parameter -> collect(place, parameter, found));
             });
             for (JApiMethod method : type.getMethods()) {
                 if (!isNewAttributeWithDefault(method)) {
-                    String place = name + "." + method.getName() + "()";
+                    String place = name + "." + method.getName() + parametersOf(method);
                     collect(place, method, found);
                     if (!wasFunctional(type)) {
                         // A default for an existing method breaks only lambdas.
@@ -126,6 +132,13 @@ final class JavaApi {
             }
         }
         return found;
+    }
+
+    /** Tells overloads apart, so that the listed break of one does not hide that of another. */
+    private static String parametersOf(JApiBehavior behavior) {
+        return behavior.getParameters().stream()
+                .map(parameter -> parameter.getType().replaceFirst(".*\\.", ""))
+                .collect(Collectors.joining(", ", "(", ")"));
     }
 
     private static boolean wasFunctional(JApiClass type) {

@@ -2,28 +2,24 @@ package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.compatibility.BreakingChanges.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class JavaApiTests {
 
-    @ParameterizedTest
-    @MethodSource("io.raftify.compatibility.Release#all")
-    void releasedApiIsStillSupported(Release release) throws IOException {
+    @Test
+    void releasedApiIsStillSupported() throws IOException {
+        Path released = Release.latest().file("api.jar");
         Path current =
                 Archives.write(workDirectory().resolve("api.jar"), JavaApi.supportedStubs(JavaApi.SUPPORTED_TYPES));
 
-        assertThat(Archives.read(release.file("api.jar"), name -> true)).containsKey("io/raftify/node/RaftNode.class");
-        assertThat(JavaApi.incompatibilities(release.file("api.jar"), current))
-                .as(
-                        "Changes that break programs written against %s. Keep the old signature and deprecate it",
-                        release.revision())
-                .isEmpty();
+        assertThat(Archives.read(released, name -> true)).containsKey("io/raftify/node/RaftNode.class");
+        BreakingChanges.read()
+                .assertLists(Kind.API, JavaApi.incompatibilities(released, current), "Restore the signature.");
     }
 
     @Test

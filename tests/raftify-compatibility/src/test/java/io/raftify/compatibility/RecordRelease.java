@@ -21,7 +21,7 @@ class RecordRelease {
         Release release = Release.latest();
         Path baseline = Files.createDirectories(release.directory());
         Path log = Path.of("target", "record-release.log").toAbsolutePath();
-        List<Path> classPath = ReleaseBuild.of(release).recorderClassPath();
+        List<Path> classPath = ReleaseBuild.latest().recorderClassPath();
         ProcessBuilder recorder = Jvm.command(
                 classPath,
                 RecordRelease.class,

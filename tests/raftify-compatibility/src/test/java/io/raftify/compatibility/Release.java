@@ -39,7 +39,7 @@ record Release(String name, String revision, int formatLevel) {
                 PREVIEW_11);
     }
 
-    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
+    /** The releases whose stored data is tested: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
     static Stream<Release> tested() {
         String only = System.getProperty("raftify.release.only");
         if ("latest".equals(only)) {
@@ -48,14 +48,7 @@ record Release(String name, String revision, int formatLevel) {
         return all().stream().filter(release -> only == null || release.name.equals(only));
     }
 
-    /** The {@link #tested} releases, and the one before each. */
-    static List<Release> testedWithPredecessors() {
-        return tested().map(all()::indexOf)
-                .flatMap(index -> all().subList(Math.max(0, index - 1), index + 1).stream())
-                .distinct()
-                .toList();
-    }
-
+    /** The only release whose API, programs and rolling upgrade are tested. */
     static Release latest() {
         return all().get(all().size() - 1);
     }
@@ -63,11 +56,6 @@ record Release(String name, String revision, int formatLevel) {
     /** Tables, timers, locks and the {@code lmdb} store came with format level 2. */
     boolean hasTables() {
         return formatLevel >= 2;
-    }
-
-    /** Client mode, indexes and sealed types came in the release of format level 3. */
-    boolean hasClientMode() {
-        return formatLevel >= 3;
     }
 
     /** Standbys and disabled commands came in the release of format level 4. */

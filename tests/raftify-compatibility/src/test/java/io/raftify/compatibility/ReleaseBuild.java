@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 import org.springframework.util.FileSystemUtils;
 
-/** A built checkout of a release. All clones on a machine share it, so each release is built once for each JDK. */
+/** A built checkout of the last release. All clones on a machine share it, so it is built once for each JDK. */
 final class ReleaseBuild {
 
     private static final String PROPERTY = "raftify.release.build";
@@ -32,18 +32,17 @@ final class ReleaseBuild {
     /** The sample application does not bundle these, so they come from this build. */
     private static final String ADAPTED_LIBRARIES = "(shedlock|bucket4j|spring-integration).*";
 
-    private final Release release;
     private final Path checkout;
     private final Path cache;
 
-    private ReleaseBuild(Release release, Path checkout, Path cache) {
-        this.release = release;
+    private ReleaseBuild(Path checkout, Path cache) {
         this.checkout = checkout;
         this.cache = cache;
     }
 
-    /** Builds the release from git history, unless the cache has it. {@value #PROPERTY} can name a build of the latest release. */
-    static synchronized ReleaseBuild of(Release release) throws IOException, InterruptedException {
+    /** Builds the release from git history, unless the cache has it. {@value #PROPERTY} can name another build of it. */
+    static synchronized ReleaseBuild latest() throws IOException, InterruptedException {
+        Release release = Release.latest();
         Path cache = Files.createDirectories(cacheOf(release));
         try (FileChannel lock = FileChannel.open(cache.resolve("lock"), CREATE, WRITE)) {
             await("another test run has finished the build in " + cache)
@@ -72,10 +71,10 @@ final class ReleaseBuild {
             Files.createFile(cache.resolve("extracted"));
         }
         String provided = System.getProperty(PROPERTY);
-        if (provided != null && release.equals(Release.latest())) {
-            return new ReleaseBuild(release, Path.of(provided).toRealPath(), cache);
+        if (provided != null) {
+            return new ReleaseBuild(Path.of(provided).toRealPath(), cache);
         }
-        ReleaseBuild build = new ReleaseBuild(release, sources.toRealPath(), cache);
+        ReleaseBuild build = new ReleaseBuild(sources.toRealPath(), cache);
         Path built = sources.resolve("built-tests");
         if (!Files.exists(built)) {
             build.build(log);
@@ -94,9 +93,6 @@ final class ReleaseBuild {
         }
         FileSystemUtils.deleteRecursively(checkout);
         Archives.extract(sources, checkout);
-        // Error Prone only checks the code, and takes much of the time.
-        Path pom = checkout.resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne[^<]*</arg>", ""));
     }
 
     /** Builds the {@link #testedModules}, and writes the class path of their tests to {@value #CLASS_PATH_FILE}. */
@@ -115,7 +111,7 @@ final class ReleaseBuild {
                 "dependency:build-classpath",
                 "-Dmdep.outputFile=" + CLASS_PATH_FILE));
         if (!Jvm.succeeds(new ProcessBuilder(maven).directory(checkout.toFile()), log)) {
-            throw new IllegalStateException("The build of release " + release.name() + " failed. See " + log);
+            throw new IllegalStateException("The build of the last release failed. See " + log);
         }
     }
 
@@ -153,12 +149,12 @@ final class ReleaseBuild {
         return entries.stream().distinct();
     }
 
-    /** A module's directory, relative to the checkout. Up to preview 4, all modules are at the top level. */
+    /** A module's directory, relative to the checkout. */
     private String pathOf(String module) throws IOException {
         return modulePaths().stream()
-                .filter(path -> path.endsWith("/" + module))
+                .filter(path -> Path.of(path).endsWith(module))
                 .findFirst()
-                .orElse(module);
+                .orElseThrow();
     }
 
     /** A module's build directory. */
@@ -215,12 +211,10 @@ final class ReleaseBuild {
         try (Stream<Path> libraries = Files.list(cache.resolve("sample-app/BOOT-INF/lib"))) {
             libraries.sorted().forEach(classPath::add);
         }
-        if (release.hasTables()) {
-            classPath.add(target("raftify-coordination").resolve("classes"));
-            Jvm.classPath().stream()
-                    .filter(entry -> entry.getFileName().toString().matches(ADAPTED_LIBRARIES))
-                    .forEach(classPath::add);
-        }
+        classPath.add(target("raftify-coordination").resolve("classes"));
+        Jvm.classPath().stream()
+                .filter(entry -> entry.getFileName().toString().matches(ADAPTED_LIBRARIES))
+                .forEach(classPath::add);
         return classPath;
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
-/** The replicated beans in the tests and examples of one release, which any version can try to start. */
+/** The replicated beans in the tests and examples of the last release, which that release and this version can try to start. */
 final class ReleasedBeans {
 
     private static final String SPRING = "raftify-spring";
@@ -27,9 +27,9 @@ final class ReleasedBeans {
     private final Path launchers;
     private final List<Start> starts = new ArrayList<>();
 
-    ReleasedBeans(Release release) throws IOException, InterruptedException {
-        build = ReleaseBuild.of(release);
-        work = Path.of("target", "released-checks", release.revision()).toAbsolutePath();
+    ReleasedBeans() throws IOException, InterruptedException {
+        build = ReleaseBuild.latest();
+        work = Path.of("target", "released-checks").toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         classes = Files.createDirectories(work.resolve("beans"));
         launchers = Archives.write(
@@ -67,9 +67,6 @@ final class ReleasedBeans {
         List<String> tests = Archives.read(classes, file -> file.matches(COMPILING_TESTS)).keySet().stream()
                 .map(JavaApi::topLevelType)
                 .toList();
-        if (tests.isEmpty()) {
-            return List.of();
-        }
         Path temporary = Files.createDirectories(work.resolve("compiled"));
         List<Path> classPath = new ArrayList<>(List.of(
                 launchers,

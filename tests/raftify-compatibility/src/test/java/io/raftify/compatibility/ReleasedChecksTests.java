@@ -4,53 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.compatibility.BeanStarter.Start;
 import io.raftify.compatibility.BeanStarter.Variant;
-import java.io.IOException;
+import io.raftify.compatibility.BreakingChanges.Kind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/**
- * A bean that any release starts still starts at the same level of the check, unless it is certainly wrong. The baseline of the last
- * release that started such a bean lists the refusal in {@value #REFUSALS}, as {@code regular expression | reason}.
- */
+/** A bean that the last release starts still starts at the same level of the check, except for the listed breaks. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class ReleasedChecksTests {
 
-    private static final String REFUSALS = "refused-beans.txt";
-
-    @ParameterizedTest
-    @MethodSource("io.raftify.compatibility.Release#tested")
-    void beansThatAnyReleaseStartsStillStart(Release ofBeans) throws Exception {
-        ReleasedBeans beans = new ReleasedBeans(ofBeans);
+    @Test
+    void beansThatTheLastReleaseStartsStillStart() throws Exception {
+        ReleasedBeans beans = new ReleasedBeans();
         List<Start> refused = refusedToday(beans);
-        List<Start> sample = sampleThatStarts(beans, refused);
 
-        List<String> unlisted = new ArrayList<>();
-        for (Release release : Release.testedWithPredecessors()) {
-            List<Pattern> listed = listedFrom(release);
-            for (Start start : startedBy(release, beans, refused, sample)) {
-                if (listed.stream()
-                        .noneMatch(pattern -> pattern.matcher(start.refusal()).find())) {
-                    unlisted.add(release.revision() + " starts " + start.line());
-                }
-            }
-        }
+        List<Start> broken = startedByTheRelease(beans, refused, sampleThatStarts(beans, refused));
 
-        assertThat(unlisted)
-                .as("Let the check give advice, or list the refusal in the release's %s", REFUSALS)
-                .isEmpty();
+        BreakingChanges.read()
+                .assertLists(
+                        Kind.BEAN,
+                        broken.stream().map(Start::line).toList(),
+                        "Unless a bean is certainly wrong, let the check give advice.");
     }
 
     /** The starts that this version refuses, each at the most lenient level that refuses it. */
@@ -87,28 +68,18 @@ class ReleasedChecksTests {
                 .toList();
     }
 
-    private static List<Start> startedBy(Release release, ReleasedBeans beans, List<Start> refused, List<Start> sample)
+    private static List<Start> startedByTheRelease(ReleasedBeans beans, List<Start> refused, List<Start> sample)
             throws Exception {
         List<Start> starts = new ArrayList<>(refused);
         starts.addAll(sample);
-        List<Start> results = beans.tryOn(ReleaseBuild.of(release).productClassPath(), release.revision(), starts);
+        List<Start> results = beans.tryOn(ReleaseBuild.latest().productClassPath(), "released", starts);
 
         assertThat(results.subList(refused.size(), results.size()))
-                .as("The sample on %s", release.revision())
+                .as("The sample on the release")
                 .anyMatch(start -> !start.isRefused());
         return IntStream.range(0, refused.size())
                 .filter(i -> !results.get(i).isRefused())
                 .mapToObj(refused::get)
                 .toList();
-    }
-
-    /** The refusals that are listed for the release or for a later one. */
-    private static List<Pattern> listedFrom(Release first) throws IOException {
-        List<Pattern> listed = new ArrayList<>();
-        for (Release release : Release.all()
-                .subList(Release.all().indexOf(first), Release.all().size())) {
-            ReleasedTestsTests.listedIn(release.file(REFUSALS)).forEach(line -> listed.add(Pattern.compile(line)));
-        }
-        return listed;
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs the tests of a release that use only its supported API, as the release compiled them, against this version. */
+/** Runs the tests of the last release that use only its supported API, as the release compiled them, against this version. */
 final class ReleasedSuite {
 
     /** A JUnit tag expression that replaces the default, which leaves out the release's slow tests. */
@@ -30,21 +30,19 @@ final class ReleasedSuite {
     /** The tests wait for members most of the time. */
     private static final int JVMS = 3;
 
-    private final Release release;
     private final ReleaseBuild build;
     private final List<String> modules;
     private final UpgradedClassPath classPath;
 
-    ReleasedSuite(Release release) throws IOException, InterruptedException {
-        this.release = release;
-        build = ReleaseBuild.of(release);
+    ReleasedSuite() throws IOException, InterruptedException {
+        build = ReleaseBuild.latest();
         modules = build.testedModules();
         classPath = new UpgradedClassPath(build, modules);
     }
 
     /** Holds a log and the results of each module. */
     Path reports() {
-        return Path.of("target", "released-tests", release.revision()).toAbsolutePath();
+        return Path.of("target", "released-tests").toAbsolutePath();
     }
 
     /** Returns JUnit's status of each test that ran, and of each class or method that failed outside a test, by name. */
@@ -79,7 +77,7 @@ final class ReleasedSuite {
         Map<String, byte[]> product = new HashMap<>();
         Map<String, byte[]> samples = new HashMap<>();
         Set<String> supported = new HashSet<>(
-                Archives.read(release.file("api.jar"), file -> true).keySet());
+                Archives.read(Release.latest().file("api.jar"), file -> true).keySet());
         for (String module : modules) {
             Path classes = classPath.output(module, "classes");
             (UpgradedClassPath.isProduct(module) ? product : samples).putAll(classesIn(classes));
@@ -126,9 +124,6 @@ final class ReleasedSuite {
         if (Set.of("raftify-autoconfigure", "raftify-spring").contains(module)) {
             // As in the POMs of these modules, whose tests start several applications at once.
             options.add("-Dorg.springframework.boot.logging.LoggingSystem=none");
-        }
-        if (Release.all().indexOf(release) <= Release.all().indexOf(Release.PREVIEW_3)) {
-            options.add("-Draftify.compatibility=preview-3");
         }
         List<String> arguments =
                 new ArrayList<>(List.of(results.toString(), System.getProperty(TAGS_PROPERTY, "!slow")));

@@ -70,7 +70,7 @@ class ReleasedValuesTests {
     @Test
     void generatedValuesAreTreatedAsOnTheLastRelease() throws Exception {
         System.out.println("-Draftify.test.seed=" + SEED);
-        ReleaseBuild build = ReleaseBuild.of(Release.latest());
+        ReleaseBuild build = ReleaseBuild.latest();
         List<Path> lastRelease = withKotlin(build.recorderClassPath(), build);
         List<Path> current = withKotlin(Jvm.classPath(), build);
         Generator generator = new Generator(SEED);

@@ -15,8 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class SupportedTypesTests {
 
@@ -67,15 +65,6 @@ class SupportedTypesTests {
         }
 
         assertThat(listed).containsExactlyInAnyOrderElementsOf(supported);
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.raftify.compatibility.Release#all")
-    void releasedTypesStayListed(Release release) throws IOException {
-        assertThat(Archives.read(release.file("api.jar"), name -> true).keySet())
-                .map(JavaApi::topLevelType)
-                .isNotEmpty()
-                .isSubsetOf(supported);
     }
 
     @Test

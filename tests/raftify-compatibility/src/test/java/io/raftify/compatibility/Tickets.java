@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** One map in two versions: without an index, which also runs on preview 3, and with one. */
+/** One map in two versions: without an index, and with one. */
 final class Tickets {
 
     static final int COUNT = 500;

@@ -8,15 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The class paths of a release's tests after an upgrade of raftify: with this version's modules, and the libraries that they bring. */
+/** The class paths of the last release's tests after an upgrade of raftify: with this version's modules, and the libraries that they bring. */
 final class UpgradedClassPath {
-
-    /** The dependencies that a module has gained since a release. */
-    private static final Map<String, String> GAINED = Map.of(
-            "raftify-autoconfigure", "raftify-spring",
-            "raftify-spring", "raftify-state",
-            "raftify-state", "raftify-asm",
-            "raftify-spring-boot-starter", "raftify-lmdb");
 
     private final ReleaseBuild build;
     private final Map<String, Path> modules = new HashMap<>();
@@ -38,8 +31,6 @@ final class UpgradedClassPath {
             }
         }
         newLibraries.putAll(libraries);
-        // An optional dependency of the test kit, which an upgrade does not add.
-        newLibraries.keySet().removeIf(artifact -> artifact.startsWith("spring-boot-testcontainers."));
         for (String module : testedModules) {
             build.testDependencies(module).forEach(entry -> newLibraries.remove(artifactOf(entry)));
         }
@@ -83,9 +74,6 @@ final class UpgradedClassPath {
         } else if (!module.endsWith("-starter")) {
             throw new IllegalStateException(
                     "The tests of a release need " + module + ". Add it to the dependencies of raftify-compatibility.");
-        }
-        if (GAINED.containsKey(module)) {
-            addMainClasses(GAINED.get(module), classPath);
         }
     }
 
