@@ -11,7 +11,6 @@ exclude_docs: |
   __pycache__/
 not_in_nav: |
   decisions/0*.md
-  previews/
 
 extra:
   # Where the repository's files can be browsed, such as https://github.com/OWNER/NAME/blob/main.
@@ -89,6 +88,7 @@ nav:
       - Changing commands: changing-commands.md
       - Changing state: changing-state.md
       - Upgrading raftify: upgrading.md
+      - Opening old data: old-data.md
   - Run:
       - Production: production.md
       - Kubernetes: kubernetes.md
