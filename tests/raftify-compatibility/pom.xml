@@ -9,7 +9,7 @@
   </parent>
   <artifactId>raftify-compatibility</artifactId>
   <name>raftify: compatibility tests</name>
-  <description>Checks this version against the API and stored data of earlier releases. Never deployed.</description>
+  <description>Checks this version against the API of the last release and the stored data of all releases. Never deployed.</description>
 
   <properties>
     <!-- This module is built last, so it has the machine to itself. -->
@@ -103,6 +103,11 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.validator</groupId>
+      <artifactId>hibernate-validator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
