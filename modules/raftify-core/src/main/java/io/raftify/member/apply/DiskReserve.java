@@ -1,6 +1,7 @@
 package io.raftify.member.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftify.member.common.FormatLevel;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.ReserveGrant;
@@ -102,7 +103,10 @@ public final class DiskReserve {
         return grant.sequence();
     }
 
-    /** Whether the entry may use the reserve. Entries with priority keep leases; those without a command expire keys or ask for an outcome. */
+    /**
+     * Whether the entry may use the reserve. Entries with priority keep leases; those without a command expire keys or ask for an outcome.
+     * Any of them can name the lowest format level, so only an operator's upgrade names a higher one.
+     */
     public boolean admits(byte[] entry, StateMachine stateMachine) {
         Grant now = grant;
         if (now.remainingMillis() == 0) {
@@ -114,7 +118,7 @@ public final class DiskReserve {
                     ? parsed.getPriority()
                             || stateMachine.mayUseDiskReserve(
                                     parsed.getCommand().toByteArray(), now.commands())
-                    : parsed.getFormatLevel() == 0;
+                    : parsed.getFormatLevel() <= FormatLevel.LOWEST;
         } catch (InvalidProtocolBufferException unreadable) {
             return false;
         }

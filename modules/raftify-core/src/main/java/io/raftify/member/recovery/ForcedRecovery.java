@@ -64,6 +64,12 @@ public final class ForcedRecovery {
             return CompletableFuture.completedFuture(true);
         }
         return peers.refresh(peer).thenCompose(answered -> {
+            String incompatibility = peers.incompatibility(peer);
+            if (incompatibility != null) {
+                // This member ignores the peer's reports, so it cannot tell whether the others still serve.
+                throw new ProposalRejectedException("Recovery rejected: " + peer
+                        + " is running, and may serve a cluster. " + incompatibility + ".");
+            }
             PeerRefusal refusal = peers.refusal(peer);
             if (!answered && refusal == null && isRestored()) {
                 if (attemptsLeft == 1) {

@@ -35,7 +35,8 @@ class DiskReserveTests {
         assertThat(admits(one, lease)).isTrue();
         assertThat(admits(one, Entry.newBuilder())).isTrue();
         assertThat(admits(one, command("add"))).isFalse();
-        assertThat(admits(one, Entry.newBuilder().setFormatLevel(3))).isFalse();
+        assertThat(admits(one, Entry.newBuilder().setFormatLevel(4))).isTrue();
+        assertThat(admits(one, Entry.newBuilder().setFormatLevel(5))).isFalse();
     }
 
     @Test

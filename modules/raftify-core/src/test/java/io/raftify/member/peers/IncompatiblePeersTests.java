@@ -1,6 +1,7 @@
 package io.raftify.member.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -17,6 +18,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.PeerAddress;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Referee;
@@ -154,6 +156,9 @@ class IncompatiblePeersTests {
             cluster.member("n2").write("beside");
             assertThat(strict.logged()).noneMatch(entry -> entry.contains("beside"));
             assertThat(strict.status().leaderId()).isNull();
+            assertThatThrownBy(() -> strict.node.recover().join())
+                    .hasCauseInstanceOf(ProposalRejectedException.class)
+                    .hasMessageContaining("is too old");
 
             cluster.withStateMachines(member -> judging(member.ledger, "new", false));
             for (String name : List.of("n2", "n3")) {
