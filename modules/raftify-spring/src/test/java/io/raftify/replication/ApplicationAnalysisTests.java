@@ -63,7 +63,6 @@ class ApplicationAnalysisTests {
                         "Domain.java:" + (line + 1), source.get(line).replaceFirst(".* // ", "")));
 
         application(DeterminismCheck.STRICT, FaultyCommands.class, FaultyQueries.class, Correct.class)
-                .withPropertyValues("raftify.deployment.standby=false")
                 .run(context -> {
                     assertThat(context).getFailure().hasMessageContaining("'raftify.determinism.check' is 'strict'");
                     Map<String, String> found =

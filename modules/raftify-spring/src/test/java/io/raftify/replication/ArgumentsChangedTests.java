@@ -30,54 +30,29 @@ import org.springframework.stereotype.Component;
 class ArgumentsChangedTests {
 
     @Test
-    void aCommandWhoseArgumentsChangedWithoutANewVersionIsHeldBackAndReportedUntilTheBuildsAgree(
-            CapturedOutput output) {
+    void aCommandWhoseArgumentsChangedWithoutANewVersionIsReportedAndLeftToTheDecidingBuild(CapturedOutput output) {
         byte[] former = announced(Former.class);
         byte[] changed = announced(Changed.class);
         context(Changed.class).run(context -> {
-            Changed tickets = context.getBean(Changed.class);
-            assertThat(tickets.sell(new ChangedOrder(1, "ann", null)))
-                    .as("nobody else was heard of: it is applied, and so allowed")
-                    .isEqualTo(1);
             among(context, former, changed);
 
-            assertThatExceptionOfType(UnsupportedCommandException.class)
-                    .isThrownBy(() -> tickets.sell(new ChangedOrder(2, "bob", "web")))
-                    .withMessageContaining("command 'tickets.sell'")
-                    .withMessageContaining("takes other arguments on n2")
-                    .withMessageContaining("({buyer: java.lang.String, channel: java.lang.String, seat: int})")
-                    .withMessageContaining("Count its version up")
-                    .withMessageContaining("CommandUpcaster")
-                    .satisfies(refused -> assertThat(refused.lacking()).containsExactly("n2"));
-            assertThat(commands(node(context))).hasSize(1);
-            assertThat(tickets.count()).as("a command that did not change").isEqualTo(1);
-            assertThat(output).contains("The command 'tickets.sell' version 1 takes other arguments on n2 than here");
-
-            assertThat(node(context).warnings().get("argumentsDiffer")).contains("'tickets.sell'", "n2");
-
-            node(context).announcedBy("n2", CommandAdmission.BUILD, changed);
-            assertThat(node(context).warnings()).doesNotContainKey("argumentsDiffer");
-            assertThat(tickets.sell(new ChangedOrder(2, "bob", "web"))).isEqualTo(2);
-        });
-        context(Former.class).run(context -> {
-            among(context, former, changed);
-            assertThatExceptionOfType(UnsupportedCommandException.class)
-                    .as("the former build's calls would be misread there")
-                    .isThrownBy(() -> context.getBean(Former.class).sell(new Order(1, "ann")))
-                    .satisfies(refused -> assertThat(refused.lacking()).containsExactly("n3"));
+            assertThat(output)
+                    .contains("n2 runs another build, with other parameters for the command 'tickets.sell' version 1")
+                    .doesNotContain("n3 runs another build");
+            assertThat(context.getBean(Changed.class).sell(new ChangedOrder(1, "ann", null))).isEqualTo(1);
         });
     }
 
     @Test
     void aPeerThatHasReturnedWithThisBuildHoldsNoCommandBackWhileTheListenersAreBehind() {
         byte[] former = announced(Former.class);
-        byte[] changed = announced(Changed.class);
-        context(Changed.class).run(context -> {
-            among(context, former, changed);
+        byte[] next = announced(NextVersion.class, ChannelIsNew.class);
+        context(NextVersion.class, ChannelIsNew.class).run(context -> {
+            among(context, former, next);
 
-            node(context).announcedQuietlyBy("n2", CommandAdmission.BUILD, changed);
+            node(context).announcedQuietlyBy("n2", CommandAdmission.BUILD, next);
 
-            assertThat(context.getBean(Changed.class).sell(new ChangedOrder(1, "ann", null)))
+            assertThat(context.getBean(NextVersion.class).sell(new ChangedOrder(1, "ann", null)))
                     .isEqualTo(1);
         });
     }
@@ -90,7 +65,7 @@ class ArgumentsChangedTests {
 
             assertThat(context.getBean(Refactored.class).sell(new RenamedOrder("ann", 1), null))
                     .isEqualTo(1);
-            assertThat(output).doesNotContain("takes other arguments");
+            assertThat(output).doesNotContain("with other parameters");
         });
     }
 
@@ -101,8 +76,7 @@ class ArgumentsChangedTests {
             among(context, former, former);
             assertThatExceptionOfType(UnsupportedCommandException.class)
                     .isThrownBy(() -> context.getBean(NextVersion.class).sell(new ChangedOrder(1, "ann", null)))
-                    .withMessageContaining("command 'tickets.sell' version 2")
-                    .withMessageNotContaining("takes other arguments");
+                    .withMessageContaining("command 'tickets.sell' version 2");
         });
     }
 

@@ -85,6 +85,7 @@ class AtomicScopeTests {
             Bank bank = context.getBean(Bank.class);
             Archive archive = target(context, Archive.class);
             bank.book("a", 5, Mode.QUIET);
+            byte[] ofLevelOne = last(context).toBuilder().clearRollbackScope().build().toByteArray();
             int snapshots = archive.snapshots;
             assertThatThrownBy(() -> bank.book("a", -9, Mode.LOUD)).hasMessageContaining("overdrawn");
             assertThat(bank.describe()).isEqualTo("{a=Account[balance=5]} {a=5} 1 1");
@@ -96,8 +97,7 @@ class AtomicScopeTests {
             assertThat(archive.data).isEmpty();
 
             context.getBean(SingleMemberNode.class).setFormatLevel(1);
-            bank.book("a", 1, Mode.QUIET);
-            assertThat(last(context).hasRollbackScope()).isFalse();
+            context.getBean(SingleMemberNode.class).arrives(ofLevelOne).join();
             assertThat(archive.snapshots).isEqualTo(snapshots + 2);
         });
     }

@@ -149,8 +149,10 @@ class BusinessExceptionsTests extends CallSuite {
     }
 
     @Test
-    void toldAgainItIsInWordsWhereItsFieldsCannotBeWritten() {
-        withShop(shop -> {
+    void belowFormatLevel3AnHttpStatusIsKeptInWords() {
+        context(Shop.class).run(context -> {
+            node(context).setFormatLevel(2);
+            Shop shop = context.getBean(Shop.class);
             assertThat(catchThrowable(() -> shop.orderOrConflict("k1", "pen")))
                     .isExactlyInstanceOf(ResponseStatusException.class);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -40,8 +41,6 @@ class DeterminismTests {
                 arguments(Asleep.class, "uses other threads (Thread.sleep(long))", Sequential.class),
                 arguments(FileReading.class, "does I/O (Files.readString(Path))", ContentGiven.class),
                 arguments(Http.class, "does I/O (RestClient.get())", AnswerGiven.class),
-                arguments(SystemProperty.class, "(System.getProperty(String))", ConstantValue.class),
-                arguments(InjectedProperty.class, "(the property in the field 'limit')", ConstantValue.class),
                 arguments(DefaultLocale.class, "(String.toUpperCase())", RootLocale.class),
                 arguments(EnumHash.class, "uses the identity of an object", EnumName.class),
                 arguments(IdentityHash.class, "uses the identity of an object", EnumName.class),
@@ -91,6 +90,16 @@ class DeterminismTests {
         context(DeterminismCheck.FAIL, good).run(context -> assertThat(context).hasNotFailed());
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {SystemProperty.class, InjectedProperty.class})
+    void aSettingIsNamedButDoesNotFailTheStart(Class<?> bean, CapturedOutput output) {
+        context(DeterminismCheck.FAIL, ConstantValue.class).run(context -> assertThat(context).hasNotFailed());
+        assertThat(output.getAll()).doesNotContain("reads a property");
+
+        context(DeterminismCheck.FAIL, bean).run(context -> assertThat(context).hasNotFailed());
+        assertThat(output.getAll()).contains("reads a property");
+    }
+
     @Test
     void aFindingNamesTheLineAndWhatToWriteInstead() throws Exception {
         List<String> source =
@@ -138,7 +147,6 @@ class DeterminismTests {
     private static ApplicationContextRunner context(DeterminismCheck check, Class<?> bean) {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
-                .withPropertyValues("raftify.deployment.standby=false")
                 .withUserConfiguration(ReplicationConfiguration.class)
                 .withBean(
                         ReplicationSettings.class,

@@ -90,7 +90,6 @@ class NestedAdviceTests {
         with(Asynchronous.class, member -> {
             assertThat(member.shop.buy()).isEqualTo(10);
             assertThat(member.node.entries()).hasSize(1);
-            assertThat(member.node.warnings()).doesNotContainKey("nestedAdvice");
             assertThat(member.finding())
                     .contains("calls Helper.award(), which is @Async")
                     .doesNotContain("findings");
@@ -129,14 +128,12 @@ class NestedAdviceTests {
     }
 
     @Test
-    void anOlderFormatLevelKeepsItsBehaviorAndWarns() {
+    void anEntryOfAnOlderFormatLevelKeepsItsBehavior() {
         with(Asynchronous.class, member -> {
             member.node.setFormatLevel(3);
-            assertThat(member.node.warnings()).as("before the first command").doesNotContainKey("nestedAdvice");
 
             assertThat(member.shop.buy()).isZero();
             await().until(() -> member.node.entries().size() == 2);
-            assertThat(member.node.warnings().get("nestedAdvice")).contains("Points.award(int)", "raftify upgrade");
         });
     }
 

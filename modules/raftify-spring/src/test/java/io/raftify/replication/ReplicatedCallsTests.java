@@ -532,7 +532,8 @@ class ReplicatedCallsTests extends CallSuite {
 
         @ReplicatedCommand("stock.loop")
         public Loop loop() {
-            Loop loop = new Loop();
+            // The declared type would be sent as a graph, but an unknown subclass cannot be.
+            Loop loop = new Loop() {};
             loop.self = loop;
             return loop;
         }

@@ -63,15 +63,12 @@ class SettingAdviceTests {
                 "environment.getProperty(\"fee\", Long.class, 0L)",
                 "lookUp(\"fee\")"
             })
-    void aSettingFailsAStrictStartOnlyWithoutStandbys(String code, CapturedOutput output) throws IOException {
+    void aSettingThatTheBuildIncludesPassesAStrictStart(String code, CapturedOutput output) throws IOException {
         ApplicationContextRunner shop = shop(code);
 
         assertThat(findings(shop)).isEmpty();
         assertThat(output.getAll()).contains("Give every member the same value");
         assertThat(output.getAll()).contains("): you need not act if it has the same value on every member.");
-        assertThat(findings(shop.withPropertyValues("raftify.deployment.standby=false")))
-                .contains("[ENVIRONMENT]", "a command of its own")
-                .doesNotContain("as an argument");
     }
 
     @ParameterizedTest

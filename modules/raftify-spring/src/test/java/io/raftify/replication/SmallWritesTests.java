@@ -34,7 +34,6 @@ import org.springframework.context.ApplicationContext;
 @Tag("extended")
 class SmallWritesTests {
 
-    private static final String PREVIEW_3 = "preview-3";
     private static final int MIB = 1 << 20;
 
     record Letter(String text) {}
@@ -81,7 +80,7 @@ class SmallWritesTests {
 
     @Test
     void commandPutsAndClearsManyTinyRecords() {
-        run(4, "", context -> {
+        run(4, context -> {
             Letters letters = context.getBean(Letters.class);
 
             letters.put(0, 105_000, 1);
@@ -94,7 +93,7 @@ class SmallWritesTests {
 
     @Test
     void timerPutsManyTinyRecords() {
-        run(4, "", context -> {
+        run(4, context -> {
             Script.run(context, command -> command.schedule("letters.due", "105000", Duration.ZERO));
 
             eventually(() ->
@@ -107,17 +106,17 @@ class SmallWritesTests {
     @Tag("slow")
     void millionWritesAreTheLimit() {
         for (int times : List.of(1_000_000, 1_000_001)) {
-            CommandEnvelope.Builder command = proposed("", letters -> letters.overwrite(times)).toBuilder();
+            CommandEnvelope.Builder command = proposed(letters -> letters.overwrite(times)).toBuilder();
             // As with heaps of 2 GB, whatever the heap of this test is.
             command.getStoredWritesBuilder().setSmallWriteBytes(960L * MIB);
 
-            assertThat(sizeAfter(command.build(), 4, "")).isEqualTo(times == 1_000_000 ? 1 : 0);
+            assertThat(sizeAfter(command.build(), 4)).isEqualTo(times == 1_000_000 ? 1 : 0);
         }
     }
 
     @Test
     void smallestHeapOfAnyMemberBoundsTheWrites() {
-        run(4, "", context -> {
+        run(4, context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             Letters letters = context.getBean(Letters.class);
             node.announcedBy("n2", "heap", heap(129));
@@ -139,27 +138,19 @@ class SmallWritesTests {
 
     @ParameterizedTest
     @CsvSource({"40, 1048576, 32 MiB", "1, 9000000, 8 MiB"})
-    void largeValuesAreBoundedUnlessPreview3IsRequested(int count, int length, String limit) {
+    void largeValuesAreBounded(int count, int length, String limit) {
         run(
                 4,
-                "",
                 context -> assertThatIllegalStateException()
                         .isThrownBy(() -> context.getBean(Letters.class).put(0, count, length))
                         .withMessageContaining(limit));
-        run(4, PREVIEW_3, context -> {
-            context.getBean(Letters.class).put(0, count, length);
-
-            assertThat(context.getBean(Letters.class).size()).isEqualTo(count);
-        });
     }
 
-    /** Members of preview 4 apply the same entries, and ignore the fields that they do not know. */
-    @ParameterizedTest
-    @ValueSource(strings = {"", PREVIEW_3})
-    void level3RejectsExactlyAsPreview4(String release) {
+    /** Members of preview 4 have applied such entries, and have ignored the fields that they did not know. */
+    @Test
+    void level3RejectsExactlyAsPreview4() {
         run(
                 3,
-                release,
                 context -> assertThatIllegalStateException()
                         .isThrownBy(() -> context.getBean(Letters.class).put(0, 105_000, 1))
                         .withMessage("The command was rejected: its writes to stored maps exceed 32 MiB, counting the"
@@ -168,25 +159,27 @@ class SmallWritesTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"preview-3, '', 40", "'', preview-3, 0"})
-    void proposersSettingDecidesOnEveryMember(String proposer, String follower, int size) {
-        assertThat(sizeAfter(proposed(proposer, letters -> letters.put(0, 40, MIB)), 4, follower))
-                .isEqualTo(size);
+    @CsvSource({"true, 40", "false, 0"})
+    void oldEntryWithoutALimitIsStillApplied(boolean unlimited, int size) {
+        CommandEnvelope.Builder command = proposed(letters -> letters.put(0, 40, MIB)).toBuilder();
+        command.getStoredWritesBuilder().setUnlimited(unlimited);
+
+        assertThat(sizeAfter(command.build(), 4)).isEqualTo(size);
     }
 
     /** The entry of a call. At level 3 the call itself may be rejected, which leaves the entry in the log. */
-    private static CommandEnvelope proposed(String release, Consumer<Letters> call) {
+    private static CommandEnvelope proposed(Consumer<Letters> call) {
         List<CommandEnvelope> log = new ArrayList<>();
-        run(3, release, context -> {
+        run(3, context -> {
             Throwable unused = catchThrowable(() -> call.accept(context.getBean(Letters.class)));
             log.addAll(commands(context.getBean(SingleMemberNode.class)));
         });
         return log.get(0);
     }
 
-    private static int sizeAfter(CommandEnvelope command, int level, String release) {
+    private static int sizeAfter(CommandEnvelope command, int level) {
         AtomicInteger size = new AtomicInteger();
-        run(level, release, context -> {
+        run(level, context -> {
             context.getBean(SingleMemberNode.class)
                     .arrives(committed(1, command.toByteArray()))
                     .join();
@@ -195,9 +188,8 @@ class SmallWritesTests {
         return size.get();
     }
 
-    private static void run(int level, String release, ContextConsumer<ApplicationContext> test) {
+    private static void run(int level, ContextConsumer<ApplicationContext> test) {
         context(Letters.class, Script.class)
-                .withPropertyValues("raftify.compatibility=" + release)
                 .run(context -> {
                     context.getBean(SingleMemberNode.class).setFormatLevel(level);
                     test.accept(context);

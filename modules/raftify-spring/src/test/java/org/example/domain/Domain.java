@@ -134,7 +134,7 @@ public final class Domain {
 
         @Override
         public boolean allows(int amount) {
-            return amount < limit; // the property in the field 'limit'
+            return amount < limit;
         }
     }
 

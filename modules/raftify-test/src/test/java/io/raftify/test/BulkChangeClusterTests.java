@@ -35,8 +35,7 @@ import org.springframework.context.annotation.Import;
 @RaftClusterTest(
         classes = BulkChangeClusterTests.App.class,
         timeout = "120s",
-        // From level 4, whether one command can rewrite all accounts depends on the heap.
-        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s", "raftify.format.max-level=3"})
+        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"})
 class BulkChangeClusterTests {
 
     private static final int ACCOUNTS = 120_000;
@@ -82,9 +81,12 @@ class BulkChangeClusterTests {
             return load.accept(batch, account -> accounts.put(account.id(), account));
         }
 
+        @ReplicatedState
+        private final StoredMap<Long, String> notices = StoredMap.create();
+
         @ReplicatedCommand("bank.raise-at-once")
         public void raiseAtOnce() {
-            accounts.replaceAll((id, account) -> new Account(id, account.cents() * 2));
+            multiplyAll(2);
         }
 
         @ReplicatedCommand("bank.raise-soon")
@@ -94,7 +96,15 @@ class BulkChangeClusterTests {
 
         @ReplicatedTimer("bank.raise-all")
         void raiseAll(String key) {
-            accounts.replaceAll((id, account) -> new Account(id, account.cents() * 3));
+            multiplyAll(3);
+        }
+
+        /** The notices exceed the write limit with any heap. The small accounts alone can fit. */
+        private void multiplyAll(int factor) {
+            accounts.replaceAll((id, account) -> {
+                notices.put(id, "x".repeat(2_000));
+                return new Account(id, account.cents() * factor);
+            });
         }
 
         @ReplicatedCommand("bank.visited")

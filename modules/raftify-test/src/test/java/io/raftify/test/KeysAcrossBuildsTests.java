@@ -31,44 +31,23 @@ class KeysAcrossBuildsTests {
 
     private static final ApplicationVersion BEFORE = ApplicationVersion.current();
     private static final ApplicationVersion AFTER = ApplicationVersion.of(After.class);
-    private static final String LEVEL_3 = "raftify.format.max-level=3";
 
     @Test
     void retryMatchesAfterANullFieldWasAddedOrRemoved(RaftCluster cluster) {
         cluster.startOver(BEFORE);
-        // A new cluster gets its format level with the first command.
-        payBefore(cluster, "first", 1, null);
-        assertThat(payBefore(cluster, "a", 5, null)).isEqualTo(2);
+        assertThat(payBefore(cluster, "a", 5, null)).isEqualTo(1);
 
         cluster.deploy(AFTER);
-        assertThat(payAfter(cluster, "a", 5, null, null)).isEqualTo(2);
+        assertThat(payAfter(cluster, "a", 5, null, null)).isEqualTo(1);
         assertReused(() -> payAfter(cluster, "a", 6, null, null));
         assertReused(() -> payAfter(cluster, "a", 5, null, "note"));
-        assertThat(payAfter(cluster, "b", 5, "ann", null)).isEqualTo(3);
+        assertThat(payAfter(cluster, "b", 5, "ann", null)).isEqualTo(2);
         assertReused(() -> payAfter(cluster, "b", 5, null, "ann"));
 
         cluster.deploy(BEFORE);
-        assertThat(payBefore(cluster, "b", 5, "ann")).isEqualTo(3);
+        assertThat(payBefore(cluster, "b", 5, "ann")).isEqualTo(2);
         assertReused(() -> payBefore(cluster, "b", 5, null));
-        assertThat(payBefore(cluster, "c", 5, null)).isEqualTo(4);
-    }
-
-    @Test
-    void keysOfLevelThreeMatchInTheNextBuildAndAfterTheUpgrade(RaftCluster cluster) {
-        cluster.startOver(BEFORE.withProperties(LEVEL_3));
-        assertThat(payBefore(cluster, "a", 5, "ann")).isEqualTo(1);
-
-        cluster.deploy(AFTER);
-        RaftNode member = cluster.leader().bean(RaftNode.class);
-        assertThat(member.formatLevel()).isEqualTo(3);
-        assertThat(payAfter(cluster, "a", 5, "ann", null)).isEqualTo(1);
-        assertThat(payAfter(cluster, "b", 5, null, null)).isEqualTo(2);
-
-        member.upgradeFormat(Duration.ofMinutes(1)).join();
-        assertThat(member.formatLevel()).isGreaterThan(3);
-        assertThat(payAfter(cluster, "a", 5, "ann", null)).isEqualTo(1);
-        assertThat(payAfter(cluster, "b", 5, null, null)).isEqualTo(2);
-        assertReused(() -> payAfter(cluster, "b", 6, null, null));
+        assertThat(payBefore(cluster, "c", 5, null)).isEqualTo(3);
     }
 
     private static void assertReused(Runnable call) {

@@ -40,11 +40,10 @@ final class TaskRounds implements AutoCloseable {
         PARTITION,
         PAUSE,
         LOST_DISK,
-        KILL_ALL,
-        UPGRADE;
+        KILL_ALL;
 
         boolean isGraceful() {
-            return this == TRANSFER || this == STOP || this == UPGRADE;
+            return this == TRANSFER || this == STOP;
         }
     }
 
@@ -62,7 +61,6 @@ final class TaskRounds implements AutoCloseable {
     private final Future<?> load;
     private volatile boolean loaded;
     private volatile boolean ticking;
-    private volatile boolean stored;
 
     TaskRounds(RaftCluster cluster, TaskReceiver receiver) {
         System.out.println("raftify.test.seed=" + TaskReceiver.SEED);
@@ -73,10 +71,9 @@ final class TaskRounds implements AutoCloseable {
         var unused = background.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
     }
 
-    /** Injects every fault but the upgrade once, in a random order, and then random ones up to {@code raftify.rounds}. */
+    /** Injects every fault once, in a random order, and then random ones up to {@code raftify.rounds}. */
     void runEveryFault() throws IOException {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-        faults.remove(Fault.UPGRADE);
         Collections.shuffle(faults, random);
         for (int round = 0; round < Integer.getInteger("raftify.rounds", faults.size()); round++) {
             run(faults.get(round < faults.size() ? round : random.nextInt(faults.size())));
@@ -88,13 +85,10 @@ final class TaskRounds implements AutoCloseable {
         receiver.setGraceful(fault.isGraceful());
         ticking = true;
         writeLetter();
-        stored = cluster.leader().bean(RaftNode.class).formatLevel() >= 3;
         int events = receiver.events().size();
         loaded = true;
-        if (stored) {
             await().until(() -> receiver.events().size() > events);
             await().untilAsserted(this::checkDeadLetters);
-        }
         // The fault meets a run that has read a price, and whose key has changed since.
         TaskReceiver.Hold hold = receiver.holdNextRun(HELD);
         retry(() -> shop().raise(HELD, Duration.ZERO, null));
@@ -125,11 +119,6 @@ final class TaskRounds implements AutoCloseable {
                 cluster.kill(cluster.nodes().toArray(RaftClusterNode[]::new));
                 cluster.advance(TaskWorkload.PERIOD.multipliedBy(15));
                 cluster.restore();
-            }
-            case UPGRADE -> {
-                retry(() -> node(cluster.leader()).upgradeFormat(CALL_TIMEOUT).join());
-                await().until(() -> node(cluster.leader()).formatLevel() >= 3);
-                stored = true;
             }
         }
         cluster.advance(TaskWorkload.PERIOD.multipliedBy(1 + random.nextInt(4)));
@@ -188,7 +177,7 @@ final class TaskRounds implements AutoCloseable {
         }
         try {
             shop.raise("item " + loadRandom.nextInt(ITEMS), delay(), null);
-            if (stored && loadRandom.nextInt(6) == 0) {
+            if (loadRandom.nextInt(6) == 0) {
                 shop.emit(Stream.generate(this::delay).limit(4).toList(), null);
             }
         } catch (RaftException unavailable) {
@@ -206,11 +195,9 @@ final class TaskRounds implements AutoCloseable {
             assertThat(receiver.running()).noneMatch(run -> run.key().equals(HELD));
             assertThat(receiver.prices()).isEqualTo(shop().prices());
             assertThat(receiver.events()).isEqualTo(shop().events());
-            if (stored) {
                 checkDeadLetters();
                 TaskWorkload.CATCHING_UP.forEach(task -> checkSeries(task, end));
                 TaskWorkload.SKIPPING.forEach(task -> checkSeries(task, end));
-            }
         });
         ticking = false;
         cluster.awaitTimers();

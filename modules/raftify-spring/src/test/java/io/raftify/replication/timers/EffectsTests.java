@@ -95,15 +95,12 @@ class EffectsTests {
         }
     }
 
-    private void atLevel(int level, ContextConsumer<ApplicationContext> test, String... properties) {
+    private void run(ContextConsumer<ApplicationContext> test, String... properties) {
         context(Script.class)
                 .withBean(Effects.class, () -> new Effects())
                 .withPropertyValues(properties)
                 .withPropertyValues("raftify.effects.drain-timeout=0")
-                .run(context -> {
-                    context.getBean(SingleMemberNode.class).setFormatLevel(level);
-                    test.accept(context);
-                });
+                .run(test);
     }
 
     private static void schedule(ApplicationContext context, String task, String... keys) {
@@ -130,11 +127,10 @@ class EffectsTests {
         throw new IOException("The receiver is down\nat " + key, new ConnectException("refused"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void changeDuringARunCausesAnotherRunAfterIt(int level) {
+    @Test
+    void changeDuringARunCausesAnotherRunAfterIt() {
         receiver = (key, attempt) -> mayReturn.acquire(key.equals("item") ? 1 : 0);
-        atLevel(level, context -> {
+        run(context -> {
             schedule(context, "send", "item");
             eventually(() -> assertThat(calls).hasSize(1));
             schedule(context, "send", "item");
@@ -156,7 +152,7 @@ class EffectsTests {
     void orderedTaskFollowsTheScheduleCalls() {
         List<String> scheduled = new ArrayList<>(List.of(keys(1_000)));
         Collections.reverse(scheduled);
-        atLevel(3, context -> {
+        run(context -> {
             for (int from = 0; from < scheduled.size(); from += 10) {
                 schedule(context, "event", scheduled.subList(from, from + 10).toArray(String[]::new));
             }
@@ -175,7 +171,7 @@ class EffectsTests {
                 throw new IllegalStateException("down");
             }
         };
-        atLevel(3, context -> {
+        run(context -> {
             schedule(context, "event", "a", "b", "c");
             eventually(() -> assertThat(timers(context).isIdle()).isTrue());
             assertThat(calls).map(Call::key).containsOnly("a", "b");
@@ -195,7 +191,7 @@ class EffectsTests {
     @Test
     void positionsOfAnOrderedTaskGrowWhenADelayedEffectIsOvertaken() {
         receiver = (key, attempt) -> mayReturn.acquire();
-        atLevel(3, context -> {
+        run(context -> {
             Script.run(context, command -> {
                 command.schedule("event", "delayed", Duration.ofMillis(1));
                 command.schedule("event", "first", Duration.ZERO);
@@ -214,9 +210,8 @@ class EffectsTests {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void hungWebhooksAreCountedAndBlockOnlyTheirTask(int level) throws IOException {
+    @Test
+    void hungWebhooksAreCountedAndBlockOnlyTheirTask() throws IOException {
         List<Socket> sockets = new CopyOnWriteArrayList<>();
         try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
             receiver = (key, attempt) -> {
@@ -224,9 +219,7 @@ class EffectsTests {
                 sockets.add(socket);
                 socket.getInputStream().read();
             };
-            atLevel(
-                    level,
-                    context -> {
+            run(context -> {
                         schedule(context, "send", keys(30));
                         eventually(
                                 () -> assertThat(timers(context).details("send").stuck())
@@ -252,21 +245,18 @@ class EffectsTests {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void lateSuccessCounts(int level) throws IOException {
+    @Test
+    void lateSuccessCounts() throws IOException {
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket client = new Socket(slow.getInetAddress(), slow.getLocalPort());
                 Socket server = slow.accept()) {
             receiver = (key, attempt) -> client.getInputStream().read();
-            atLevel(
-                    level,
-                    context -> {
+            run(context -> {
                         schedule(context, "send", "a");
                         eventually(() -> assertThat(warnings(context)).containsKey("effectsStuck"));
                         eventually(
                                 () -> assertThat(timers(context).details("send").deadLetters())
-                                        .isEqualTo(level == 3 ? 1 : 0));
+                                        .isEqualTo(1));
                         server.getOutputStream().write(1);
 
                         eventually(() ->
@@ -289,9 +279,7 @@ class EffectsTests {
                 mayReturn.acquireUninterruptibly();
             }
         };
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     schedule(context, "send", "joins", "acquires");
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(2));
@@ -324,26 +312,6 @@ class EffectsTests {
                     closing.join();
                     assertThat(timers.size()).isZero();
                 });
-    }
-
-    @Test
-    void orderedTaskHasNoPositionsBelowLevelThreeAndLosesNothing() {
-        List<Long> positions = new CopyOnWriteArrayList<>();
-        receiver = (key, attempt) -> positions.add(attempt.position());
-        atLevel(2, context -> {
-            schedule(context, "event", keys(30));
-            eventually(() -> assertThat(
-                            timers(context).find("event", "0").orElseThrow().lastError())
-                    .contains("raftify upgrade"));
-
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            node.setFormatLevel(3);
-            awaitNonePending(context);
-            assertThat(positions).hasSize(30).isSorted().doesNotHaveDuplicates();
-            assertThat(node.entries())
-                    .as("one entry per effect, although each needs a new position")
-                    .hasSizeLessThan(45);
-        });
     }
 
     static class Relay extends Script {
@@ -420,7 +388,6 @@ class EffectsTests {
     @Test
     void deadLettersStopNoSeries() {
         context(Script.class, Recurring.class).run(context -> {
-            context.getBean(SingleMemberNode.class).setFormatLevel(3);
             eventually(() ->
                     assertThat(timers(context).details("report").deadLetters()).isGreaterThan(3));
         });
@@ -439,9 +406,7 @@ class EffectsTests {
                 default -> awaitInterrupt(false);
             }
         };
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     schedule(context, "send", "polls", "restores", "swallows");
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(3));
@@ -477,9 +442,7 @@ class EffectsTests {
                 mayReturn.acquire();
             }
         };
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     schedule(context, "send", "a");
                     for (int attempt = 1; attempt <= 2; attempt++) {
                         long failures = attempt;
@@ -503,9 +466,7 @@ class EffectsTests {
     @Test
     void effectBecomesADeadLetterThatAnOperatorRetriesOrCancels(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     PendingTimers timers = timers(context);
                     schedule(context, "send", "a", "b", "c");
                     Script.run(context, command -> command.schedule("send", "future", HOUR));
@@ -552,9 +513,7 @@ class EffectsTests {
     @Test
     void outageLogsLittleAndRetryingAllDeadLettersEnds(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     schedule(context, "send", keys(2_500));
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(2_500));
@@ -582,9 +541,7 @@ class EffectsTests {
             }
             mayReturn.acquire();
         };
-        atLevel(
-                3,
-                context -> {
+        run(context -> {
                     PendingTimers timers = timers(context);
                     assertThat(timers.retryFailed("send")).isZero();
                     schedule(context, "send", "dead");
@@ -645,7 +602,6 @@ class EffectsTests {
                 .withBean(Effects.class, () -> new Effects())
                 .withPropertyValues("pending=3")
                 .run(context -> {
-                    context.getBean(SingleMemberNode.class).setFormatLevel(3);
                     Mailer mailer = context.getBean(Mailer.class);
                     IntStream.range(0, 3).forEach(each -> mailer.send(null));
 
@@ -666,37 +622,11 @@ class EffectsTests {
     @Test
     void everyKeyReachesItsHandlerUnchanged() {
         String[] keys = {"", "\0".repeat(256), "\ud800".repeat(256), "\udc00", "?", "\ufffd", "日本", "\ud83d\ude00"};
-        atLevel(3, context -> {
+        run(context -> {
             schedule(context, "event", keys);
             awaitNonePending(context);
             assertThat(calls).map(Call::key).containsExactly(keys);
         });
-    }
-
-    @Tag("extended")
-    @Test
-    void olderFormatLevelNamesTheUpgradeAndKeepsRetrying() {
-        receiver = EffectsTests::failAlways;
-        atLevel(
-                2,
-                context -> {
-                    schedule(context, "send", "a");
-                    eventually(() -> assertThat(calls).hasSizeGreaterThan(1));
-                    assertThat(warnings(context).get("taskNotInEffect"))
-                            .contains("'send'", "'event'", "raftify upgrade");
-                    assertThatThrownBy(() -> timers(context).cancel("send", "a"))
-                            .isInstanceOf(ProposalRejectedException.class)
-                            .hasMessageContaining("raftify upgrade");
-                    assertThat(context.getBean(SingleMemberNode.class).entries())
-                            .hasSize(1);
-
-                    context.getBean(SingleMemberNode.class).setFormatLevel(3);
-                    eventually(() -> assertThat(timers(context).deadLetters("send", 1))
-                            .map(PendingTimers.RowDetails::id)
-                            .containsExactly(calls.get(0).attempt().id()));
-                    assertThat(warnings(context)).doesNotContainKey("taskNotInEffect");
-                },
-                "attempts=1");
     }
 
     static class Configured {

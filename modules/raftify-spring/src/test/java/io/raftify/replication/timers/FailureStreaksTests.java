@@ -94,7 +94,6 @@ class FailureStreaksTests {
         context(Script.class, Writer.class)
                 .withPropertyValues("raftify.effects.drain-timeout=0")
                 .run(context -> {
-                    context.getBean(SingleMemberNode.class).setFormatLevel(3);
                     Script.run(context, command -> command.schedule("write", "failing", Duration.ZERO));
                     eventually(() -> assertThat(noticeInThirtySeconds(context)).isNotNull());
                     test.accept(context);

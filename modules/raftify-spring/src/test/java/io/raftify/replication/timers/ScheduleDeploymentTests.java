@@ -59,7 +59,6 @@ class ScheduleDeploymentTests {
     private void deploy(ApplicationContextRunner version, ContextConsumer<ApplicationContext> test) {
         version.withBean(NotCaughtUp.class).run(context -> {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            node.setFormatLevel(3);
             log.forEach(entry -> node.arrives(entry).join());
             test.accept(context);
             log = node.committed();
@@ -144,7 +143,6 @@ class ScheduleDeploymentTests {
 
             Instant upgrade = Instant.now().plusSeconds(1);
             eventually(() -> assertThat(Instant.now()).isAfter(upgrade));
-            context.getBean(SingleMemberNode.class).setFormatLevel(3);
             List<Instant> runs = context.getBean(Reports.class).runs;
             eventually(() -> assertThat(runs).isNotEmpty());
             assertThat(runs.get(0)).isAfter(upgrade);

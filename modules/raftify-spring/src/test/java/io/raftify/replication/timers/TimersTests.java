@@ -170,7 +170,6 @@ class TimersTests {
     @Test
     void atLevelThreeOnlyTheChangesOfOneCommandAreLimited() {
         runner.run(context -> {
-            context.getBean(SingleMemberNode.class).setFormatLevel(3);
             Script script = Script.with(
                     context,
                     command -> IntStream.rangeClosed(0, 200_000)
@@ -192,7 +191,6 @@ class TimersTests {
     void timersFireOldestFirstWithAnyKey() {
         List<String> keys = List.of("z", "\ud800", "", "\0", "a");
         runner.run(context -> {
-            context.getBean(SingleMemberNode.class).setFormatLevel(3);
             Script.run(context, command -> keys.forEach(key -> command.scheduleAt("ring", key, Instant.EPOCH)));
             eventually(() -> assertThat(context.getBean(Script.class).fired()).isEqualTo(keys));
         });

@@ -19,6 +19,7 @@ import io.raftify.replication.TestStatus;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.outcome.ExceptionFields;
+import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -305,9 +306,8 @@ class AlteredValuesTests {
                     .hasMessageContainingAll("Argument 3", "Plain changes 'text'");
             assertThatThrownBy(() -> site.ordered(reversed("a", "b"), new PriorityQueue<>()))
                     .hasMessageContainingAll("Argument 1", "comparator");
-            assertThatThrownBy(() -> site.ordered(new TreeSet<>(), jobs))
-                    .hasMessageContainingAll("Argument 2", "another order");
             assertThat(node(context).entries()).isEmpty();
+            assertThat(site.ordered(new TreeSet<>(), jobs)).as("a queue that is sent as a graph").isEqualTo("[] 1");
         });
     }
 
@@ -393,32 +393,20 @@ class AlteredValuesTests {
         });
     }
 
-    /** Preview 3 stores the entry, so this version must too, and must replay it alike. */
+    /** Preview 3 has stored the entry, so this version must replay it alike. */
     @Test
-    void besideAnOlderMemberTheEntryIsStoredWithAWarning(CapturedOutput output) {
-        List<byte[]> log = new ArrayList<>();
+    void entryOfAnOlderMemberIsStoredWithAWarning(CapturedOutput output) {
+        List<CommandEnvelope> log = new ArrayList<>();
         context(Site.class).run(context -> {
-            Site site = context.getBean(Site.class);
-            SingleMemberNode node = node(context);
-            site.page("ab");
-            node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
-            node.announcedBy("n2", CommandAdmission.BUILD, node.announced("n1", CommandAdmission.BUILD));
-
-            site.page("a&b");
-
-            assertThat(output).contains(ESCAPES, "older version of raftify");
-            assertThat(TestParts.codecs(context.getBean(ReplicatedBeans.class))
-                            .waiver()
-                            .warning())
-                    .contains(ESCAPES);
-            log.addAll(node.entries());
-            node.announcedBy("n2", "exact-values", node.announced("n1", "exact-values"));
-            assertThatIllegalArgumentException().isThrownBy(() -> site.page("c&d"));
-            assertThat(commands(node)).extracting(each -> each.getExactValues()).containsExactly(true, false, true);
+            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Site.class).page("a&b"));
+            assertThat(node(context).warnings()).doesNotContainKey("alteredValues");
+            log.addAll(commands(node(context)));
         });
         context(Site.class).run(context -> {
-            log.forEach(entry -> node(context).arrives(entry).join());
+            node(context).arrives(log.get(0).toBuilder().clearExactValues().build().toByteArray()).join();
 
+            assertThat(output).contains(ESCAPES, "older version of raftify");
+            assertThat(node(context).warnings().get("alteredValues")).contains(ESCAPES);
             assertThatThrownBy(context.getBean(Site.class)::stored)
                     .as("a query gives no wrong answer")
                     .hasMessageContaining(ESCAPES);
@@ -472,30 +460,16 @@ class AlteredValuesTests {
         context(Catalog.class).run(context -> {
             Catalog catalog = context.getBean(Catalog.class);
             catalog.names(new TreeSet<>(Comparator.<String>naturalOrder()));
+            catalog.names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER));
 
-            for (SortedSet<String> names : List.of(reversed("a"), new TreeSet<>(String.CASE_INSENSITIVE_ORDER))) {
+            for (SortedSet<String> names : List.of(reversed("a"), reversed())) {
                 assertThatThrownBy(() -> catalog.names(names)).isInstanceOf(UnsupportedArgumentException.class);
             }
         });
     }
 
-    @Test
-    void aMemberThatHasBeenDownSinceTheStartDoesNotSwitchTheChecksOff() {
-        context(Site.class).run(context -> {
-            Site site = context.getBean(Site.class);
-            SingleMemberNode node = node(context);
-            site.page("ab");
-            node.seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true), TestStatus.peer("n3", true))));
-            for (String part : List.of(CommandAdmission.BUILD, "exact-values")) {
-                node.announcedBy("n2", part, node.announced("n1", part));
-            }
-
-            assertThatIllegalArgumentException().isThrownBy(() -> site.page("a&b"));
-        });
-    }
-
     private static SortedSet<String> reversed(String... names) {
-        SortedSet<String> set = new TreeSet<>(Comparator.reverseOrder());
+        SortedSet<String> set = new TreeSet<>((one, other) -> other.compareTo(one));
         set.addAll(List.of(names));
         return set;
     }

@@ -256,23 +256,6 @@ class SortedValuesTests {
         });
     }
 
-    @Test
-    void everyOrderIsLostWithAWarningAsInPreview3(CapturedOutput output) {
-        context(Tags.class)
-                .withPropertyValues("raftify.compatibility=preview-3")
-                .run(context -> {
-                    Tags tags = context.getBean(Tags.class);
-
-                    assertThat(tags.first(names(LONGEST_FIRST))).isEqualTo("a");
-                    assertThat(tags.ranking(false).put("other", 4)).isNull();
-                    assertThat(tags.jobs()).hasSize(3);
-                });
-
-        assertThat(output.getAll().lines().filter(line -> line.contains("loses its order")))
-                .hasSize(3)
-                .anyMatch(line -> line.contains("tags.first"));
-    }
-
     @SuppressWarnings("NonApiType")
     private static TreeSet<String> names(Comparator<String> order) {
         TreeSet<String> names = new TreeSet<>(order);
