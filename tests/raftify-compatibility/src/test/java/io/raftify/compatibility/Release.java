@@ -22,14 +22,24 @@ record Release(String name, String revision, int formatLevel) {
     static final Release PREVIEW_8 = new Release("preview-8", "293261dc", 4);
     static final Release PREVIEW_9 = new Release("preview-9", "2bec24e1", 4);
     static final Release PREVIEW_10 = new Release("preview-10", "ed28f52f", 4);
+    static final Release PREVIEW_11 = new Release("preview-11", "69fa434e", 4);
 
     /** Oldest first. Entries are never removed. */
     static List<Release> all() {
         return List.of(
-                PREVIEW_2, PREVIEW_3, PREVIEW_4, PREVIEW_5, PREVIEW_6, PREVIEW_7, PREVIEW_8, PREVIEW_9, PREVIEW_10);
+                PREVIEW_2,
+                PREVIEW_3,
+                PREVIEW_4,
+                PREVIEW_5,
+                PREVIEW_6,
+                PREVIEW_7,
+                PREVIEW_8,
+                PREVIEW_9,
+                PREVIEW_10,
+                PREVIEW_11);
     }
 
-    /** The releases that parameterized tests run with: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
+    /** The releases whose stored data is tested: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
     static Stream<Release> tested() {
         String only = System.getProperty("raftify.release.only");
         if ("latest".equals(only)) {
@@ -38,14 +48,7 @@ record Release(String name, String revision, int formatLevel) {
         return all().stream().filter(release -> only == null || release.name.equals(only));
     }
 
-    /** The {@link #tested} releases, and the one before each. */
-    static List<Release> testedWithPredecessors() {
-        return tested().map(all()::indexOf)
-                .flatMap(index -> all().subList(Math.max(0, index - 1), index + 1).stream())
-                .distinct()
-                .toList();
-    }
-
+    /** The only release whose API, programs and rolling upgrade are tested. */
     static Release latest() {
         return all().get(all().size() - 1);
     }
@@ -53,11 +56,6 @@ record Release(String name, String revision, int formatLevel) {
     /** Tables, timers, locks and the {@code lmdb} store came with format level 2. */
     boolean hasTables() {
         return formatLevel >= 2;
-    }
-
-    /** Client mode, indexes and sealed types came in the release of format level 3. */
-    boolean hasClientMode() {
-        return formatLevel >= 3;
     }
 
     /** Standbys and disabled commands came in the release of format level 4. */
@@ -80,9 +78,20 @@ record Release(String name, String revision, int formatLevel) {
         return all().indexOf(this) >= all().indexOf(PREVIEW_10);
     }
 
-    /** The format levels with tables that the release supports. */
+    /** Journals and {@code @Added} came with preview 11. */
+    boolean hasJournals() {
+        return all().indexOf(this) >= all().indexOf(PREVIEW_11);
+    }
+
+    /** The format levels that the release can write. Preview 11 is the last one that writes those below 4. */
+    List<Integer> levels() {
+        int lowest = all().indexOf(this) > all().indexOf(PREVIEW_11) ? 4 : 1;
+        return IntStream.rangeClosed(lowest, formatLevel).boxed().toList();
+    }
+
+    /** Those of the {@link #levels} that have tables. */
     List<Integer> tableLevels() {
-        return IntStream.rangeClosed(2, formatLevel).boxed().toList();
+        return levels().stream().filter(level -> level >= 2).toList();
     }
 
     List<String> stores() {
