@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -39,7 +38,8 @@ class ArgumentsChangedTests {
             assertThat(output)
                     .contains("n2 runs another build, with other parameters for the command 'tickets.sell' version 1")
                     .doesNotContain("n3 runs another build");
-            assertThat(context.getBean(Changed.class).sell(new ChangedOrder(1, "ann", null))).isEqualTo(1);
+            assertThat(context.getBean(Changed.class).sell(new ChangedOrder(1, "ann", null)))
+                    .isEqualTo(1);
         });
     }
 

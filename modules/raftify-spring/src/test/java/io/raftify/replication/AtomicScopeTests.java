@@ -85,7 +85,8 @@ class AtomicScopeTests {
             Bank bank = context.getBean(Bank.class);
             Archive archive = target(context, Archive.class);
             bank.book("a", 5, Mode.QUIET);
-            byte[] ofLevelOne = last(context).toBuilder().clearRollbackScope().build().toByteArray();
+            byte[] ofLevelOne =
+                    last(context).toBuilder().clearRollbackScope().build().toByteArray();
             int snapshots = archive.snapshots;
             assertThatThrownBy(() -> bank.book("a", -9, Mode.LOUD)).hasMessageContaining("overdrawn");
             assertThat(bank.describe()).isEqualTo("{a=Account[balance=5]} {a=5} 1 1");

@@ -93,7 +93,8 @@ class DeterminismTests {
     @ParameterizedTest
     @ValueSource(classes = {SystemProperty.class, InjectedProperty.class})
     void aSettingIsNamedButDoesNotFailTheStart(Class<?> bean, CapturedOutput output) {
-        context(DeterminismCheck.FAIL, ConstantValue.class).run(context -> assertThat(context).hasNotFailed());
+        context(DeterminismCheck.FAIL, ConstantValue.class)
+                .run(context -> assertThat(context).hasNotFailed());
         assertThat(output.getAll()).doesNotContain("reads a property");
 
         context(DeterminismCheck.FAIL, bean).run(context -> assertThat(context).hasNotFailed());

@@ -265,8 +265,6 @@ class JsonValuesTests {
     }
 
     private static void call(JsonMapper application, ThrowingConsumer<JsonCaller> test) {
-        context(Bank.class)
-                .run(context ->
-                        test.accept(new JsonCaller(context, application)));
+        context(Bank.class).run(context -> test.accept(new JsonCaller(context, application)));
     }
 }

@@ -50,7 +50,8 @@ class PlainSpringMembersTests {
 
     PlainSpringMembersTests(@TempDir Path directory) {
         this.directory = directory;
-        FreePorts.find(3).forEach(port -> addresses.put("n" + (addresses.size() + 1), new PeerAddress("127.0.0.1", port)));
+        FreePorts.find(3)
+                .forEach(port -> addresses.put("n" + (addresses.size() + 1), new PeerAddress("127.0.0.1", port)));
     }
 
     static class Counter {
@@ -129,7 +130,8 @@ class PlainSpringMembersTests {
     void loneMemberWithTheGuardAcceptsAPeer() {
         var lone = startGuarded(create(settings("n1", "n1"), ReplicatedStateMachine::new, Counter.class));
         assertThat(lone.getBean(Counter.class).add()).isEqualTo(1);
-        var second = startGuarded(create(settings("n2", "n1", "n2").join(true), ReplicatedStateMachine::new, Counter.class));
+        var second =
+                startGuarded(create(settings("n2", "n1", "n2").join(true), ReplicatedStateMachine::new, Counter.class));
 
         addSecondMember(lone);
 
@@ -152,8 +154,14 @@ class PlainSpringMembersTests {
             assertThat(member.getBean(Counter.class).count()).isEqualTo(1);
             assertThat(node(member).warnings()).doesNotContainKey("statesDiffer");
         }));
-        var leader = members.stream().filter(member -> node(member).status().leading()).findFirst().orElseThrow();
-        var odd = members.stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
+        var leader = members.stream()
+                .filter(member -> node(member).status().leading())
+                .findFirst()
+                .orElseThrow();
+        var odd = members.stream()
+                .filter(member -> !member.equals(leader))
+                .findFirst()
+                .orElseThrow();
 
         ((Counter) Proxies.target(odd.getBean(Counter.class))).count = 100;
         assertThat(leader.getBean(Counter.class).add()).isEqualTo(2);
@@ -189,12 +197,13 @@ class PlainSpringMembersTests {
 
     @Test
     void wrapperWithAnotherStandbyFailsTheContext() {
-        Function<ReplicatedBeans, StateMachine> wrapper = beans -> new ForwardingStateMachine(new ReplicatedStateMachine(beans)) {
-            @Override
-            public Standby standby() {
-                return Standby.NONE;
-            }
-        };
+        Function<ReplicatedBeans, StateMachine> wrapper =
+                beans -> new ForwardingStateMachine(new ReplicatedStateMachine(beans)) {
+                    @Override
+                    public Standby standby() {
+                        return Standby.NONE;
+                    }
+                };
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> create(settings("n1", "n1"), wrapper, Counter.class))
@@ -224,11 +233,14 @@ class PlainSpringMembersTests {
         first.start();
         second.start();
 
-        assertThat(second.propose("a".getBytes(UTF_8), TIMEOUT).join()).asString(UTF_8).isEqualTo("a");
+        assertThat(second.propose("a".getBytes(UTF_8), TIMEOUT).join())
+                .asString(UTF_8)
+                .isEqualTo("a");
     }
 
     private RaftNodeSettings.Builder settings(String id, String... members) {
-        RaftNodeSettings.Builder settings = RaftNodeSettings.builder().nodeId(id).dataDir(directory.resolve(id));
+        RaftNodeSettings.Builder settings =
+                RaftNodeSettings.builder().nodeId(id).dataDir(directory.resolve(id));
         Stream.of(members).forEach(member -> settings.peer(member, addresses.get(member)));
         return settings;
     }
@@ -241,9 +253,11 @@ class PlainSpringMembersTests {
         contexts.add(context);
         context.register(ReplicationConfiguration.class);
         Stream.of(beans).forEach(context::register);
-        context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(settings.nodeId(), TIMEOUT, TIMEOUT));
         context.registerBean(
-                RaftNode.class, () -> RaftNode.create(settings, stateMachine.apply(context.getBean(ReplicatedBeans.class))));
+                ReplicationSettings.class, () -> new ReplicationSettings(settings.nodeId(), TIMEOUT, TIMEOUT));
+        context.registerBean(
+                RaftNode.class,
+                () -> RaftNode.create(settings, stateMachine.apply(context.getBean(ReplicatedBeans.class))));
         context.refresh();
         return context;
     }
@@ -255,7 +269,9 @@ class PlainSpringMembersTests {
     }
 
     private void addSecondMember(AnnotationConfigApplicationContext leader) {
-        node(leader).change(ClusterChange.add("n2", addresses.get("n2")), TIMEOUT).join();
+        node(leader)
+                .change(ClusterChange.add("n2", addresses.get("n2")), TIMEOUT)
+                .join();
     }
 
     private static RaftNode node(AnnotationConfigApplicationContext context) {

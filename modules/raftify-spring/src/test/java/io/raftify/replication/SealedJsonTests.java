@@ -165,8 +165,6 @@ class SealedJsonTests {
     }
 
     private static void run(ThrowingConsumer<JsonCaller> test) {
-        context(Echo.class)
-                .run(context -> test.acceptWithException(
-                        new JsonCaller(context, new JsonMapper())));
+        context(Echo.class).run(context -> test.acceptWithException(new JsonCaller(context, new JsonMapper())));
     }
 }

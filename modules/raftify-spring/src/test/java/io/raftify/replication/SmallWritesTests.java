@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 
@@ -189,10 +188,9 @@ class SmallWritesTests {
     }
 
     private static void run(int level, ContextConsumer<ApplicationContext> test) {
-        context(Letters.class, Script.class)
-                .run(context -> {
-                    context.getBean(SingleMemberNode.class).setFormatLevel(level);
-                    test.accept(context);
-                });
+        context(Letters.class, Script.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(level);
+            test.accept(context);
+        });
     }
 }

@@ -7,8 +7,6 @@ import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.IdempotencyKeyReusedException;
-import io.raftify.node.RaftNode;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;

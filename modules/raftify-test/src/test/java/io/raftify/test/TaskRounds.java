@@ -87,8 +87,8 @@ final class TaskRounds implements AutoCloseable {
         writeLetter();
         int events = receiver.events().size();
         loaded = true;
-            await().until(() -> receiver.events().size() > events);
-            await().untilAsserted(this::checkDeadLetters);
+        await().until(() -> receiver.events().size() > events);
+        await().untilAsserted(this::checkDeadLetters);
         // The fault meets a run that has read a price, and whose key has changed since.
         TaskReceiver.Hold hold = receiver.holdNextRun(HELD);
         retry(() -> shop().raise(HELD, Duration.ZERO, null));
@@ -195,9 +195,9 @@ final class TaskRounds implements AutoCloseable {
             assertThat(receiver.running()).noneMatch(run -> run.key().equals(HELD));
             assertThat(receiver.prices()).isEqualTo(shop().prices());
             assertThat(receiver.events()).isEqualTo(shop().events());
-                checkDeadLetters();
-                TaskWorkload.CATCHING_UP.forEach(task -> checkSeries(task, end));
-                TaskWorkload.SKIPPING.forEach(task -> checkSeries(task, end));
+            checkDeadLetters();
+            TaskWorkload.CATCHING_UP.forEach(task -> checkSeries(task, end));
+            TaskWorkload.SKIPPING.forEach(task -> checkSeries(task, end));
         });
         ticking = false;
         cluster.awaitTimers();

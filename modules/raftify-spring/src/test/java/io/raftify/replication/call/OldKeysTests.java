@@ -51,7 +51,8 @@ class OldKeysTests {
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
             Till till = context.getBean(Till.class);
             node.setFormatLevel(3);
-            ReplicatedMethod method = context.getBean(ReplicatedBeans.class).commands().iterator().next();
+            ReplicatedMethod method =
+                    context.getBean(ReplicatedBeans.class).commands().iterator().next();
             KeyedCalls withNulls = new KeyedCalls(new CborFormat());
             CallKey old = new CallKey(
                     Objects.requireNonNull(withNulls.name(method, String.class, "old")),

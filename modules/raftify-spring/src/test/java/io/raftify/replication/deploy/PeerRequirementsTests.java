@@ -47,6 +47,7 @@ class PeerRequirementsTests {
 
     @Test
     void peerThatKnowsAMemberWithoutTheRulesIsRefused() {
-        assertThat(refusal(report.setKnowsEarlierRelease(true))).contains("knows a member without", "even if it is down");
+        assertThat(refusal(report.setKnowsEarlierRelease(true)))
+                .contains("knows a member without", "even if it is down");
     }
 }

@@ -24,11 +24,10 @@ class EventFeedTests {
 
     private final AtomicInteger copies = new AtomicInteger();
     private final EventCodec codec = new EventCodec();
-    private final EventFeed feed = new EventFeed(
-            event -> {
-                copies.incrementAndGet();
-                return event;
-            });
+    private final EventFeed feed = new EventFeed(event -> {
+        copies.incrementAndGet();
+        return event;
+    });
     private long index;
 
     private EventFeed.Cursor open(WatchRequest request) {

@@ -23,8 +23,9 @@ class WrapperCheckTests {
 
     @Test
     void wrapperThatLacksAnyOneMethodIsRefusedByItsName() {
-        List<Method> defaults =
-                Stream.of(StateMachine.class.getMethods()).filter(Method::isDefault).toList();
+        List<Method> defaults = Stream.of(StateMachine.class.getMethods())
+                .filter(Method::isDefault)
+                .toList();
         context(Script.class).run(context -> {
             StateMachine ofBeans = context.getBean(ReplicatedStateMachine.class);
             for (Method missing : defaults) {
@@ -32,7 +33,8 @@ class WrapperCheckTests {
 
                 assertThatIllegalStateException()
                         .isThrownBy(() -> WrapperCheck.check(wrapper, ofBeans))
-                        .withMessageContainingAll(wrapper.getClass().getName(), "does not override " + missing.getName() + ".");
+                        .withMessageContainingAll(
+                                wrapper.getClass().getName(), "does not override " + missing.getName() + ".");
             }
         });
     }
@@ -53,11 +55,14 @@ class WrapperCheckTests {
         });
     }
 
-    private static StateMachine forwardingAllBut(String method, StateMachine target) throws ReflectiveOperationException {
+    private static StateMachine forwardingAllBut(String method, StateMachine target)
+            throws ReflectiveOperationException {
         return new ByteBuddy()
                 .subclass(StateMachine.class)
-                .method(ElementMatchers.isDeclaredBy(StateMachine.class).and(ElementMatchers.not(ElementMatchers.named(method))))
-                .intercept(MethodCall.invokeSelf().on(target, StateMachine.class).withAllArguments())
+                .method(ElementMatchers.isDeclaredBy(StateMachine.class)
+                        .and(ElementMatchers.not(ElementMatchers.named(method))))
+                .intercept(
+                        MethodCall.invokeSelf().on(target, StateMachine.class).withAllArguments())
                 .make()
                 .load(WrapperCheckTests.class.getClassLoader())
                 .getLoaded()

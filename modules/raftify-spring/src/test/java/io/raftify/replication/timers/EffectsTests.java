@@ -14,7 +14,6 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.OverloadedException;
-import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeanException;
@@ -219,7 +218,8 @@ class EffectsTests {
                 sockets.add(socket);
                 socket.getInputStream().read();
             };
-            run(context -> {
+            run(
+                    context -> {
                         schedule(context, "send", keys(30));
                         eventually(
                                 () -> assertThat(timers(context).details("send").stuck())
@@ -251,7 +251,8 @@ class EffectsTests {
                 Socket client = new Socket(slow.getInetAddress(), slow.getLocalPort());
                 Socket server = slow.accept()) {
             receiver = (key, attempt) -> client.getInputStream().read();
-            run(context -> {
+            run(
+                    context -> {
                         schedule(context, "send", "a");
                         eventually(() -> assertThat(warnings(context)).containsKey("effectsStuck"));
                         eventually(
@@ -279,7 +280,8 @@ class EffectsTests {
                 mayReturn.acquireUninterruptibly();
             }
         };
-        run(context -> {
+        run(
+                context -> {
                     schedule(context, "send", "joins", "acquires");
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(2));
@@ -406,7 +408,8 @@ class EffectsTests {
                 default -> awaitInterrupt(false);
             }
         };
-        run(context -> {
+        run(
+                context -> {
                     schedule(context, "send", "polls", "restores", "swallows");
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(3));
@@ -442,7 +445,8 @@ class EffectsTests {
                 mayReturn.acquire();
             }
         };
-        run(context -> {
+        run(
+                context -> {
                     schedule(context, "send", "a");
                     for (int attempt = 1; attempt <= 2; attempt++) {
                         long failures = attempt;
@@ -466,7 +470,8 @@ class EffectsTests {
     @Test
     void effectBecomesADeadLetterThatAnOperatorRetriesOrCancels(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
-        run(context -> {
+        run(
+                context -> {
                     PendingTimers timers = timers(context);
                     schedule(context, "send", "a", "b", "c");
                     Script.run(context, command -> command.schedule("send", "future", HOUR));
@@ -513,7 +518,8 @@ class EffectsTests {
     @Test
     void outageLogsLittleAndRetryingAllDeadLettersEnds(CapturedOutput output) {
         receiver = EffectsTests::failAlways;
-        run(context -> {
+        run(
+                context -> {
                     schedule(context, "send", keys(2_500));
                     eventually(() -> assertThat(timers(context).details("send").deadLetters())
                             .isEqualTo(2_500));
@@ -541,7 +547,8 @@ class EffectsTests {
             }
             mayReturn.acquire();
         };
-        run(context -> {
+        run(
+                context -> {
                     PendingTimers timers = timers(context);
                     assertThat(timers.retryFailed("send")).isZero();
                     schedule(context, "send", "dead");

@@ -3,8 +3,6 @@ package io.raftify.replication.timers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftify.node.CommittedCommand;
-import io.raftify.node.StateTables;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.wire.TaskChanges;
 import java.util.ArrayDeque;
@@ -19,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The test plays the runner's thread, and decides when time passes and when an entry is committed. */

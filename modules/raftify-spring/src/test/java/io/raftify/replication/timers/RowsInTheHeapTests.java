@@ -81,7 +81,9 @@ class RowsInTheHeapTests {
     }
 
     private static List<String> ids(PendingTimers timers, String task) {
-        return timers.pending(task, 100).stream().map(PendingTimers.RowDetails::id).toList();
+        return timers.pending(task, 100).stream()
+                .map(PendingTimers.RowDetails::id)
+                .toList();
     }
 
     @ParameterizedTest
@@ -167,7 +169,9 @@ class RowsInTheHeapTests {
             assertThat(timers.retryFailed("send")).isZero();
             assertThat(timers.retryDeadLetters("send")).isZero();
             assertThat(timers.cancel("send", KEYS.get(0))).isTrue();
-            assertThat(timers.retry("send", KEYS.get(1))).as("it has not failed").isFalse();
+            assertThat(timers.retry("send", KEYS.get(1)))
+                    .as("it has not failed")
+                    .isFalse();
 
             assertThat(ids(timers, "send")).isEqualTo(ids.subList(1, ids.size()));
             assertThat(timers.size()).isEqualTo(2 * KEYS.size());

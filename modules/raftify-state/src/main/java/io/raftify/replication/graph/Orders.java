@@ -1,6 +1,5 @@
 package io.raftify.replication.graph;
 
-import io.raftify.internal.FormatFeature;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
@@ -110,9 +109,10 @@ final class Orders {
     /** Reports a view that a snapshot restores with its order, but with lookups by {@code equals}. */
     void reportLost() {
         shapes.inexact()
-                .add("An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
-                        + (field != null ? "." + field.getName() : "")
-                        + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class.");
+                .add(
+                        "An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
+                                + (field != null ? "." + field.getName() : "")
+                                + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class.");
     }
 
     Comparator<?> withNumber(int number) {

@@ -193,7 +193,6 @@ public final class WriteBudget implements AutoCloseable {
                 ? "It changed nothing."
                 : "Its earlier changes remain, because it is not atomic and may have changed objects in the heap.";
         rejection = "The command was rejected: " + cause + ". " + state + " " + action;
-        log.warn(
-                "The command '{}' reached a limit while writing to '{}'. {}", command, field, rejection);
+        log.warn("The command '{}' reached a limit while writing to '{}'. {}", command, field, rejection);
     }
 }

@@ -11,13 +11,9 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.FormatFeature;
 import io.raftify.node.OutcomeUnknownException;
-import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.TestParts;
-import io.raftify.replication.TestStatus;
 import io.raftify.replication.UnsupportedArgumentException;
-import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.outcome.ExceptionFields;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
@@ -307,7 +303,9 @@ class AlteredValuesTests {
             assertThatThrownBy(() -> site.ordered(reversed("a", "b"), new PriorityQueue<>()))
                     .hasMessageContainingAll("Argument 1", "comparator");
             assertThat(node(context).entries()).isEmpty();
-            assertThat(site.ordered(new TreeSet<>(), jobs)).as("a queue that is sent as a graph").isEqualTo("[] 1");
+            assertThat(site.ordered(new TreeSet<>(), jobs))
+                    .as("a queue that is sent as a graph")
+                    .isEqualTo("[] 1");
         });
     }
 
@@ -398,12 +396,15 @@ class AlteredValuesTests {
     void entryOfAnOlderMemberIsStoredWithAWarning(CapturedOutput output) {
         List<CommandEnvelope> log = new ArrayList<>();
         context(Site.class).run(context -> {
-            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Site.class).page("a&b"));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> context.getBean(Site.class).page("a&b"));
             assertThat(node(context).warnings()).doesNotContainKey("alteredValues");
             log.addAll(commands(node(context)));
         });
         context(Site.class).run(context -> {
-            node(context).arrives(log.get(0).toBuilder().clearExactValues().build().toByteArray()).join();
+            node(context)
+                    .arrives(log.get(0).toBuilder().clearExactValues().build().toByteArray())
+                    .join();
 
             assertThat(output).contains(ESCAPES, "older version of raftify");
             assertThat(node(context).warnings().get("alteredValues")).contains(ESCAPES);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.replication.CompiledApp;
 import io.raftify.replication.JsonCaller;
-import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.TypePositions;
 import io.raftify.replication.UnsupportedArgumentException;
 import io.raftify.replication.outcome.ExceptionFields;
@@ -80,8 +79,7 @@ class ValueConverterTests {
             ReflectionTestUtils.setField(member.call("get"), "millis", 30L);
             member.node().restore(member.node().writeSnapshot());
             assertThat(member.call("get")).isEqualTo(span);
-            JsonCaller json =
-                    new JsonCaller(member.context(), new JsonMapper());
+            JsonCaller json = new JsonCaller(member.context(), new JsonMapper());
             assertThat(json.command("set", "[7]", "")).isEqualTo("7");
             assertThat(member.call("get")).hasToString("70ms");
         });
