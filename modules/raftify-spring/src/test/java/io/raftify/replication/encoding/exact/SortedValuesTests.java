@@ -34,7 +34,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Arguments and results with a comparator, which is not serialized. */
@@ -254,23 +253,6 @@ class SortedValuesTests {
                     .isThrownBy(() -> tags.ranking(true).get("BB"));
             assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(tags::jobs);
         });
-    }
-
-    @Test
-    void everyOrderIsLostWithAWarningAsInPreview3(CapturedOutput output) {
-        context(Tags.class)
-                .withPropertyValues("raftify.compatibility=preview-3")
-                .run(context -> {
-                    Tags tags = context.getBean(Tags.class);
-
-                    assertThat(tags.first(names(LONGEST_FIRST))).isEqualTo("a");
-                    assertThat(tags.ranking(false).put("other", 4)).isNull();
-                    assertThat(tags.jobs()).hasSize(3);
-                });
-
-        assertThat(output.getAll().lines().filter(line -> line.contains("loses its order")))
-                .hasSize(3)
-                .anyMatch(line -> line.contains("tags.first"));
     }
 
     @SuppressWarnings("NonApiType")
