@@ -149,8 +149,7 @@ groups:
           runbook_url: docs/troubleshooting.md#calls-are-slow
 
       - alert: RaftifyNearCapacity
-        # Earlier releases lack the second meter.
-        expr: avg_over_time(raftify_apply_utilization[5m]) + (avg_over_time(raftify_apply_blocked[5m]) or 0 * avg_over_time(raftify_apply_utilization[5m])) > 0.8
+        expr: avg_over_time(raftify_apply_utilization[5m]) + avg_over_time(raftify_apply_blocked[5m]) > 0.8
         for: 10m
         labels:
           severity: warning

@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** The bean whose data is in {@code bc57241/ledger.zip}. It compiles against that release too; changing it invalidates the data. */
-@SuppressWarnings("deprecation")
 class Ledger implements StreamedState {
 
     enum Kind {
