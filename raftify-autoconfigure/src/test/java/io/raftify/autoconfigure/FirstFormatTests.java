@@ -33,7 +33,7 @@ class FirstFormatTests {
     @Test
     void anApplicationGoesOnWithADataDirectoryOfTheFirstFormat(@TempDir Path directory) throws Exception {
         FileSystemUtils.copyRecursively(FILES, directory);
-        try (Members members = new Members(1, directory, App.class).start()) {
+        try (Members members = new Members(1, directory, App.class, "raftify.format.max-level=4").start()) {
             Orders orders = members.bean("n1", Orders.class);
 
             assertThat(orders.all())

@@ -79,9 +79,9 @@ public final class DataDirectories {
         return target;
     }
 
-    /** An unstarted single member with a {@link Journal}. */
+    /** An unstarted single member with a {@link Journal}, which may raise migrated data to level 4. */
     static RaftNode journal(Path dataDir) {
-        return RaftNode.create(
+        RaftNode node = RaftNode.create(
                 RaftNodeSettings.builder()
                         .nodeId("n1")
                         .clusterName("raftify")
@@ -89,6 +89,8 @@ public final class DataDirectories {
                         .peer("n1", PeerAddress.parse("127.0.0.1:" + FreePorts.one()))
                         .build(),
                 new Journal());
+        node.limitFormatLevel(4);
+        return node;
     }
 
     /** Returns the whole journal. */

@@ -45,8 +45,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -180,8 +178,7 @@ class DumpTests {
     }
 
     private static long recordAt(Path dataDir, Path backup) throws IOException {
-        try (DumpedMember member = DumpedMember.start(
-                dataDir, Shop.class, "--raftify.snapshot.shutdown-timeout=0")) {
+        try (DumpedMember member = DumpedMember.start(dataDir, Shop.class, "--raftify.snapshot.shutdown-timeout=0")) {
             Shop shop = member.bean(Shop.class);
             shop.fill(null);
             member.snapshot();

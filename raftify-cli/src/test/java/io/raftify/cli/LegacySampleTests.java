@@ -41,7 +41,10 @@ class LegacySampleTests {
         try (URLClassLoader loader = new URLClassLoader(
                         new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
                 LocalCluster cluster = new LocalCluster(
-                        loader.loadClass("io.raftify.sample.SampleApplication"), data, FreePorts.find(3), "--raftify.format.max-level=4")) {
+                        loader.loadClass("io.raftify.sample.SampleApplication"),
+                        data,
+                        FreePorts.find(3),
+                        "--raftify.format.max-level=4")) {
             for (String id : LocalCluster.IDS) {
                 for (int show = 1; show <= 2; show++) {
                     assertThat(send(request(cluster, id, "/shows/" + show)).body())

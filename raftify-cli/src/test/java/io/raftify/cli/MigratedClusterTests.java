@@ -1,12 +1,11 @@
 package io.raftify.cli;
 
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
-import static io.raftify.cli.DataDirectories.succeeds;
 import static io.raftify.cli.DataDirectories.migrateCluster;
+import static io.raftify.cli.DataDirectories.succeeds;
 import static io.raftify.cli.DataDirectories.unpack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.FreePorts;
 import io.raftify.node.IdempotencyKeyReusedException;
@@ -17,6 +16,7 @@ import io.raftify.replication.CommandOutcomes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,7 +54,8 @@ class MigratedClusterTests {
         Path old = directory.resolve("old").resolve("n3");
 
         assertThat(succeeds("migrate", old, directory.resolve("again")).out()).contains("raftify.format.max-level=4");
-        assertThat(succeeds("migrate", data.resolve("n3"), directory.resolve("other store")).out())
+        assertThat(succeeds("migrate", data.resolve("n3"), directory.resolve("other store"))
+                        .out())
                 .doesNotContain("max-level");
     }
 

@@ -1,7 +1,6 @@
 package io.raftify.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.InsecureChannelCredentials;

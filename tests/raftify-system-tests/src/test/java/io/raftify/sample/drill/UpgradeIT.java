@@ -33,10 +33,7 @@ class UpgradeIT {
         Options options = Options.parse("upgrade", new String[] {
             "upgrade",
             "--jvm-options",
-            String.join(
-                    " ",
-                    QuickStart.options(
-                            "-Xmx512m", "-Draftify.snapshot.entries=25"))
+            String.join(" ", QuickStart.options("-Xmx512m", "-Draftify.snapshot.entries=25"))
         });
         try (SampleCluster cluster = new SampleCluster(options)) {
             Path next = NextBuild.of(options.jar(), options.work().getParent());
