@@ -22,6 +22,7 @@ import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.support.Proxies;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,6 +149,11 @@ class PlainSpringMembersTests {
                         Counter.class))
                 .toList();
         members.forEach(PlainSpringMembersTests::startGuarded);
+        eventually(() -> assertThat(members)
+                .allSatisfy(member -> assertThat(node(member).status().caughtUp())
+                        .isTrue()));
+        eventually(() -> assertThat(List.of("n2", "n3"))
+                .allMatch(peer -> node(members.get(0)).announced(peer, CommandAdmission.BUILD) != null));
         assertThat(members.get(0).getBeanNamesForType(StateMachine.class)).isEmpty();
         assertThat(members.get(0).getBean(Counter.class).add()).isEqualTo(1);
         eventually(() -> assertThat(members).allSatisfy(member -> {

@@ -282,35 +282,11 @@ class EntityShapesTests {
     }
 
     @Test
-    void lowerLevelRejectsWhatWouldArriveWrong() {
-        for (String bean : List.of(beanOf("transient content"), beanOf("parent and children"))) {
-            app.run(bean, member -> {
-                member.node().setFormatLevel(3);
-                assertThatThrownBy(() -> member.call("save", app.call(bean, "sample")))
-                        .isInstanceOf(UnsupportedArgumentException.class)
-                        .hasMessageContaining("raftify upgrade");
-                assertThat(member.node().entries()).isEmpty();
-            });
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"constant, Status", "ignoring case, Sorted.map"})
-    void lowerLevelKeepsAcceptingWhatMayWorkAndWarns(String shape, String named) {
-        String bean = beanOf(shape);
-        app.run(bean, member -> {
-            member.node().setFormatLevel(3);
-            assertThat(member.call("save", app.call(bean, "sample"))).isEqualTo(false);
-            assertThat(member.node().warnings().get("inexactValues")).contains(named, "raftify upgrade");
-        });
-    }
-
-    @Test
     void lowerLevelWritesNoSnapshotThatPreview4CannotRead() {
         app.run(beanOf("reverse order"), member -> {
             member.node().setFormatLevel(3);
             member.call("create");
-            assertThatThrownBy(member.node()::writeSnapshot).hasMessageContaining("raftify upgrade");
+            assertThatThrownBy(member.node()::writeSnapshot).hasMessageContaining("run any command");
         });
     }
 }

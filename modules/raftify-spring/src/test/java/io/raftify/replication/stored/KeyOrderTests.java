@@ -289,39 +289,21 @@ class KeyOrderTests {
         return context.getBean(SingleMemberNode.class);
     }
 
-    private static void withPeer(AssertableApplicationContext context) {
-        node(context).seenAs(TestStatus.with(true, List.of(TestStatus.peer("n2", true))));
-    }
-
-    private static void hear(AssertableApplicationContext context, AssertableApplicationContext peer) {
-        for (String part : List.of(CommandAdmission.BUILD, KeyOrders.PART)) {
-            node(context).announcedBy("n2", part, node(peer).announced("n1", part));
-        }
-    }
-
     @Test
-    void commandsThatUseTheOrderAreHeldBackUntilAllMembersSortAlike() {
-        version(Before.class)
-                .run(before -> version(After.class).run(after -> {
-                    before.getBean(Jobs.class).poll();
-                    withPeer(before);
-                    hear(before, after);
+    void onlyCommandsThatUseTheOrderRecordIt() {
+        version(Before.class).run(context -> {
+            context.getBean(Jobs.class).poll();
+            context.getBean(Dispatcher.class).next();
+            context.getBean(Counter.class).add();
+            context.getBean(Before.class).cancel();
 
-                    assertThatExceptionOfType(UnsupportedCommandException.class)
-                            .isThrownBy(() -> before.getBean(Jobs.class).poll())
-                            .withMessageContainingAll("command 'jobs.poll'", "n2", "[jobs.jobs]");
-                    assertThatExceptionOfType(UnsupportedCommandException.class)
-                            .isThrownBy(() -> before.getBean(Dispatcher.class).next());
-                    assertThat(before.getBean(Counter.class).add()).isEqualTo(1);
-                    assertThat(commands(node(before)).get(1).getKeyOrders()).isEmpty();
-                    assertThat(before.getBean(Before.class).cancel()).isZero();
-                    assertThat(node(before).warnings().get("keyOrder")).contains("n2", "[jobs.jobs]");
-
-                    hear(before, before);
-
-                    assertThat(before.getBean(Jobs.class).poll()).isZero();
-                    assertThat(node(before).warnings()).isEmpty();
-                }));
+            assertThat(commands(node(context)))
+                    .map(command -> !command.getKeyOrders().isEmpty())
+                    .containsExactly(true, true, false, false);
+            assertThat(node(context).announced("n1", KeyOrders.PART))
+                    .as("what preview 11 reads")
+                    .isNotEmpty();
+        });
     }
 
     static class Usages {
@@ -407,29 +389,6 @@ class KeyOrderTests {
                                     .getBean(ReplicatedStateMachine.class)
                                     .apply(committed(1, entry)))
                             .isNotEmpty());
-        });
-    }
-
-    @Test
-    void memberThatChangedTheOrderProposesNothingUntilItHasHeardTheOthers() {
-        version(Before.class).run(before -> {
-            before.getBean(Jobs.class).poll();
-            byte[] snapshot = node(before).writeSnapshot();
-
-            version(Compatible.class).run(compatible -> {
-                node(compatible).restore(snapshot);
-                withPeer(compatible);
-                assertThat(compatible.getBean(Jobs.class).poll()).isZero();
-            });
-            version(After.class).run(after -> {
-                node(after).restore(snapshot);
-                withPeer(after);
-                assertThatExceptionOfType(UnsupportedCommandException.class)
-                        .isThrownBy(() -> after.getBean(Jobs.class).poll())
-                        .withMessageContaining("the order on n2 is not known yet");
-                hear(after, after);
-                assertThat(after.getBean(Jobs.class).poll()).isZero();
-            });
         });
     }
 }

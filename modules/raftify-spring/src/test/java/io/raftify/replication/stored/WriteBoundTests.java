@@ -293,7 +293,7 @@ class WriteBoundTests {
             assertThat(library.sizes()).containsExactly(1, 0, 34, 1);
             assertThat(output.getAll())
                     .containsOnlyOnce("'library.plain' may exhaust the heap")
-                    .contains("raftify upgrade", "BulkChange");
+                    .contains("older version of raftify", "BulkChange");
         });
     }
 

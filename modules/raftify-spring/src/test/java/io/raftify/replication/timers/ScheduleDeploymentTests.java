@@ -131,24 +131,6 @@ class ScheduleDeploymentTests {
         });
     }
 
-    @Tag("extended")
-    @Test
-    void seriesWaitsForTheUpgradeAndCountsFromIt() {
-        version("* * * * * *").run(context -> {
-            Script.run(context, command -> {});
-            awaitIdle(context);
-
-            assertThat(warning(context)).contains("'report'", "raftify upgrade");
-            assertThat(context.getBean(SingleMemberNode.class).entries()).hasSize(1);
-
-            Instant upgrade = Instant.now().plusSeconds(1);
-            eventually(() -> assertThat(Instant.now()).isAfter(upgrade));
-            List<Instant> runs = context.getBean(Reports.class).runs;
-            eventually(() -> assertThat(runs).isNotEmpty());
-            assertThat(runs.get(0)).isAfter(upgrade);
-        });
-    }
-
     static class Failing {
         @LeaderEffect(value = "failing", fixedRate = "1d", maxAttempts = "1")
         void fail() {

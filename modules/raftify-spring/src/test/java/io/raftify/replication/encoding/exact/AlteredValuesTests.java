@@ -4,6 +4,7 @@ import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
@@ -296,13 +297,13 @@ class AlteredValuesTests {
             assertThatThrownBy(() -> site.take(new Page(Optional.of(new Html("a&b")), List.of()), null, null))
                     .isInstanceOf(UnsupportedArgumentException.class)
                     .hasMessageContainingAll("Argument 1", ESCAPES);
-            assertThatThrownBy(() -> site.take(null, new Price(1), null))
-                    .hasMessageContainingAll("Argument 2", "Price changes 'cents'");
-            assertThatThrownBy(() -> site.take(null, null, new Plain("&amp;amp;", List.of())))
-                    .hasMessageContainingAll("Argument 3", "Plain changes 'text'");
             assertThatThrownBy(() -> site.ordered(reversed("a", "b"), new PriorityQueue<>()))
                     .hasMessageContainingAll("Argument 1", "comparator");
             assertThat(node(context).entries()).isEmpty();
+
+            // A graph restores the fields of a class without its constructor.
+            assertThatNoException().isThrownBy(() -> site.take(null, new Price(1), null));
+            assertThatNoException().isThrownBy(() -> site.take(null, null, new Plain("&amp;amp;", List.of())));
             assertThat(site.ordered(new TreeSet<>(), jobs))
                     .as("a queue that is sent as a graph")
                     .isEqualTo("[] 1");
@@ -464,7 +465,7 @@ class AlteredValuesTests {
             catalog.names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER));
 
             for (SortedSet<String> names : List.of(reversed("a"), reversed())) {
-                assertThatThrownBy(() -> catalog.names(names)).isInstanceOf(UnsupportedArgumentException.class);
+                assertThatThrownBy(() -> catalog.names(names), "the set %s", names).isInstanceOf(UnsupportedArgumentException.class);
             }
         });
     }
