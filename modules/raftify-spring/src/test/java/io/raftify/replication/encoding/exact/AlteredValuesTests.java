@@ -21,6 +21,7 @@ import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.text.Collator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -297,13 +298,14 @@ class AlteredValuesTests {
             assertThatThrownBy(() -> site.take(new Page(Optional.of(new Html("a&b")), List.of()), null, null))
                     .isInstanceOf(UnsupportedArgumentException.class)
                     .hasMessageContainingAll("Argument 1", ESCAPES);
+            assertThatThrownBy(() -> site.take(null, null, new Plain("&amp;amp;", List.of())))
+                    .hasMessageContainingAll("Argument 3", "Plain changes 'text'");
             assertThatThrownBy(() -> site.ordered(reversed("a", "b"), new PriorityQueue<>()))
                     .hasMessageContainingAll("Argument 1", "comparator");
             assertThat(node(context).entries()).isEmpty();
 
             // A graph restores the fields of a class without its constructor.
             assertThatNoException().isThrownBy(() -> site.take(null, new Price(1), null));
-            assertThatNoException().isThrownBy(() -> site.take(null, null, new Plain("&amp;amp;", List.of())));
             assertThat(site.ordered(new TreeSet<>(), jobs))
                     .as("a queue that is sent as a graph")
                     .isEqualTo("[] 1");
@@ -464,9 +466,8 @@ class AlteredValuesTests {
             catalog.names(new TreeSet<>(Comparator.<String>naturalOrder()));
             catalog.names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER));
 
-            for (SortedSet<String> names : List.of(reversed("a"), reversed())) {
-                assertThatThrownBy(() -> catalog.names(names), "the set %s", names).isInstanceOf(UnsupportedArgumentException.class);
-            }
+            assertThatThrownBy(() -> catalog.names(new TreeSet<>(Collator.getInstance(Locale.ROOT))))
+                    .isInstanceOf(UnsupportedArgumentException.class);
         });
     }
 
