@@ -2,6 +2,7 @@ package io.raftify;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -74,8 +75,9 @@ class WallsTests {
             .that()
             .resideOutsideOfPackages("io.raftify.service..", "io.raftify.clientmode..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.grpc..", "io.raftify.client..", "io.raftify.service..");
+            .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.raftify.client..", "io.raftify.service..")
+                    // This table uses no gRPC.
+                    .and(not(name("io.raftify.client.RemovedProperty"))));
 
     @ArchTest
     static final ArchRule micrometer_stays_in_actuate = noClasses()

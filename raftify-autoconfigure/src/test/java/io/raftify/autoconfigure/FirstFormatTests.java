@@ -7,6 +7,11 @@ import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.engine.JRaftNodeProvider;
+import io.raftify.member.peers.MemberClock;
+import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -33,7 +39,7 @@ class FirstFormatTests {
     @Test
     void anApplicationGoesOnWithADataDirectoryOfTheFirstFormat(@TempDir Path directory) throws Exception {
         FileSystemUtils.copyRecursively(FILES, directory);
-        try (Members members = new Members(1, directory, App.class, "raftify.format.max-level=4").start()) {
+        try (Members members = new Members(1, directory, BeforeTheRecording.class).start()) {
             Orders orders = members.bean("n1", Orders.class);
 
             assertThat(orders.all())
@@ -53,7 +59,7 @@ class FirstFormatTests {
             orders.place("k1", new Order("pen", 2, DUE, List.of("blue")));
             assertThatExceptionOfType(IllegalArgumentException.class)
                     .isThrownBy(() -> orders.place("k2", new Order("pen", 0, null, List.of())));
-            members.bean("n1", io.raftify.node.RaftNode.class).snapshot().get();
+            members.bean("n1", RaftNode.class).snapshot().get();
             orders.place("k3", new Order("ink", 1, null, List.of()));
         }
         // They name the process, and are made anew.
@@ -102,6 +108,31 @@ class FirstFormatTests {
         @Bean
         Orders orders() {
             return new Orders();
+        }
+    }
+
+    /** Runs on a day before the recording. With the real date, its idempotency key would expire at the raise to level 4. */
+    @Configuration(proxyBeanMethods = false)
+    @Import(App.class)
+    static class BeforeTheRecording implements MemberClock {
+
+        private final long offset = Instant.parse("2026-12-01T00:00:00Z").toEpochMilli() - SYSTEM.wallMillis();
+
+        @Bean
+        RaftNode raftNode(RaftNodeSettings settings, StateMachine stateMachine) {
+            RaftNode node = JRaftNodeProvider.parts().create(settings, stateMachine, this);
+            node.limitFormatLevel(4);
+            return node;
+        }
+
+        @Override
+        public long wallMillis() {
+            return SYSTEM.wallMillis() + offset;
+        }
+
+        @Override
+        public long monotonicMicros() {
+            return SYSTEM.monotonicMicros();
         }
     }
 }
