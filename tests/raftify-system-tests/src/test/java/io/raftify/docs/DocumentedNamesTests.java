@@ -2,6 +2,7 @@ package io.raftify.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.client.RemovedProperty;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,16 @@ class DocumentedNamesTests {
         List<String> known = new ArrayList<>(meters());
         DocumentationTest.properties()
                 .forEach(property -> known.add(property.path("name").asString()));
-        List<String> used = find("`(raftify\\.(?!json`)[a-z.-]+)[`=]", DocumentationTest.pages());
+        List<String> used = new ArrayList<>();
+        for (Path page : DocumentationTest.pages()) {
+            List<String> names = find("`(raftify\\.(?!json`)[a-z.-]+)[`=]", List.of(page));
+            if (page.endsWith("CHANGELOG.md")) {
+                // Its steps also name removed properties, and whole sections.
+                Stream.of(RemovedProperty.values()).forEach(removed -> names.removeIf(removed.property()::equals));
+                names.removeIf(name -> known.stream().anyMatch(each -> each.startsWith(name + ".")));
+            }
+            used.addAll(names);
+        }
         for (String yaml : find("(?s)```yaml\\R(.*?)```", DocumentationTest.pages())) {
             ByteArrayResource snippet = new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8));
             for (PropertySource<?> document : new YamlPropertySourceLoader().load("snippet", snippet)) {
