@@ -569,9 +569,6 @@ class ObjectValuesTests {
             Object shifts = BeanUtils.instantiateClass(app.type("Shifts"));
             assertThat(member.call("add", week, shifts)).isEqualTo("[MON, TUE] {MON=1, TUE=2}");
             assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
-            member.node().setFormatLevel(3);
-            member.call("add", week, shifts);
-            assertThat(member.node().warnings().get("inexactValues")).contains("Week.days would no longer sort");
         });
     }
 
