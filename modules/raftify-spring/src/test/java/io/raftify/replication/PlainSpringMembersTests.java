@@ -150,8 +150,8 @@ class PlainSpringMembersTests {
                 .toList();
         members.forEach(PlainSpringMembersTests::startGuarded);
         eventually(() -> assertThat(members)
-                .allSatisfy(member -> assertThat(node(member).status().caughtUp())
-                        .isTrue()));
+                .allSatisfy(
+                        member -> assertThat(node(member).status().caughtUp()).isTrue()));
         eventually(() -> assertThat(List.of("n2", "n3"))
                 .allMatch(peer -> node(members.get(0)).announced(peer, CommandAdmission.BUILD) != null));
         assertThat(members.get(0).getBeanNamesForType(StateMachine.class)).isEmpty();

@@ -9,7 +9,6 @@ import io.raftify.replication.CallSuite;
 import io.raftify.replication.CompiledApp;
 import io.raftify.replication.LoopbackMember;
 import io.raftify.replication.ReplicatedStateMachine;
-import io.raftify.replication.UnsupportedArgumentException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each shape of an entity, in each nesting, as an argument, a result, state and a query's result. It behaves the same in all of them. */
 @NullMarked

@@ -17,7 +17,6 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.TestParts;
 import io.raftify.replication.TestStatus;
-import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.encoding.change.SealedEvolutionTests.Added;
 import io.raftify.replication.encoding.change.SealedEvolutionTests.First;
