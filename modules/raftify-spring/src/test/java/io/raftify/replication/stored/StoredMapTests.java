@@ -167,7 +167,7 @@ class StoredMapTests {
                     map.clear();
                 }
             });
-            assertThatIllegalStateException().isThrownBy(bean::atomic).withMessageContaining("Split the work");
+            assertThatIllegalStateException().isThrownBy(bean::atomic).withMessageContaining("1000000 times");
             assertThatIllegalStateException()
                     .isThrownBy(() -> bean.read(map -> map.put("a", 1L)))
                     .withMessageContaining("outside a command");

@@ -21,6 +21,7 @@ import io.raftify.replication.RetiredCommand;
 import io.raftify.replication.Script;
 import io.raftify.replication.TestStatus;
 import io.raftify.replication.admission.CommandAdmission;
+import io.raftify.replication.support.TimerPause;
 import io.raftify.testnode.SingleMemberNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -149,8 +150,9 @@ class TimersTests {
 
     @Tag("extended")
     @Test
-    void fullTableRejectsOnlyAdditionalRows() {
-        runner.run(context -> {
+    void fullTableOfLevelTwoRejectsOnlyAdditionalRows() {
+        runner.withPropertyValues(TimerPause.PROPERTY + "=true").run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(2);
             assertThatThrownBy(() -> Script.run(
                             context,
                             command -> IntStream.rangeClosed(0, 100_000)
@@ -168,7 +170,7 @@ class TimersTests {
 
     @Tag("extended")
     @Test
-    void atLevelThreeOnlyTheChangesOfOneCommandAreLimited() {
+    void onlyTheChangesOfOneCommandAreLimited() {
         runner.run(context -> {
             Script script = Script.with(
                     context,
@@ -246,6 +248,8 @@ class TimersTests {
     void versionWithoutTheHandlerParksUnlessItIsUnusedOrRetired() {
         List<byte[]> snapshots = new ArrayList<>();
         context(Script.class).withBean(Effects.class, () -> new Effects()).run(context -> {
+            // At this level, the rows are in the snapshot itself.
+            context.getBean(SingleMemberNode.class).setFormatLevel(2);
             context.getBean(Script.class).add("a", null);
             snapshots.add(context.getBean(SingleMemberNode.class).writeSnapshot());
             Script.run(context, command -> command.schedule("send", "a", Duration.ZERO));

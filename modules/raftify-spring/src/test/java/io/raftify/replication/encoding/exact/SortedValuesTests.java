@@ -216,13 +216,16 @@ class SortedValuesTests {
                     tags::capture,
                     tags::delegate,
                     tags::echo,
-                    unused -> tags.has(names(String.CASE_INSENSITIVE_ORDER), "BB"));
+                    names -> tags.has(names, "BB"));
 
             assertThat(calls)
                     .allSatisfy(call -> assertThatExceptionOfType(UnsupportedArgumentException.class)
                             .isThrownBy(() -> call.accept(names(LONGEST_FIRST)))
                             .withMessageContaining("comparator"));
             assertThat(context.getBean(SingleMemberNode.class).entries()).isEmpty();
+            assertThat(tags.has(names(String.CASE_INSENSITIVE_ORDER), "BB"))
+                    .as("a comparator of the JDK arrives")
+                    .isTrue();
         });
     }
 
