@@ -52,7 +52,10 @@ final class CaseRun {
                 journal.beginValue(value);
                 // A generated constructor can reject an edge value.
                 if (journal.attempt(Step.CREATE, this::create)) {
-                    useInCalls();
+                    if (proposesArguments()) {
+                        useAsArgument();
+                    }
+                    journal.attempt(Step.RESULT, () -> callWithOffer(heap, "make"));
                     if (stored) {
                         useInRows();
                     }
@@ -80,14 +83,18 @@ final class CaseRun {
         return journal.given(create());
     }
 
-    private void useInCalls() {
+    /** Entries below level 4 are only replayed, so this version writes no argument in their form. */
+    private boolean proposesArguments() {
+        return tested.formatLevel() >= 4;
+    }
+
+    private void useAsArgument() {
         journal.attempt(Step.ARGUMENT, () -> call(heap, "take", given()));
         journal.attempt(Step.TWO_ARGUMENTS, () -> {
             Object shared = given();
             return call(heap, "takeBoth", shared, shared);
         });
         journal.attempt(Step.KEYED_CALL, () -> call(heap, "echo", "key-" + value, given()));
-        journal.attempt(Step.RESULT, () -> callWithOffer(heap, "make"));
     }
 
     private void useInRows() {
@@ -95,8 +102,10 @@ final class CaseRun {
         observeRows();
         journal.attempt(Step.GET, () -> call(rows, "get"));
         journal.attempt(Step.QUERY_ROW, () -> call(rows, "read"));
-        journal.attempt(Step.SAVE, () -> call(rows, "save", given()));
-        observeRows();
+        if (proposesArguments()) {
+            journal.attempt(Step.SAVE, () -> call(rows, "save", given()));
+            observeRows();
+        }
     }
 
     private void observeRows() {

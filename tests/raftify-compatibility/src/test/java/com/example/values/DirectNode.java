@@ -3,14 +3,13 @@ package com.example.values;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftify.node.CallKey;
-import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Role;
+import io.raftify.node.StateMachine;
 import io.raftify.node.StorageStatus;
-import java.io.OutputStream;
+import io.raftify.testnode.LoneNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A leader without a log, which has each command applied on its caller's thread. Indexes, ids and times are the same in every run. */
-final class DirectNode implements RaftNode {
+final class DirectNode extends LoneNode {
 
     private static final long TERM = 1;
     private static final long TIME = 1_700_000_000_000L;
@@ -31,10 +30,22 @@ final class DirectNode implements RaftNode {
     private final BiFunction<CommittedCommand, @Nullable CallKey, byte[]> apply;
     private final List<Map.Entry<String, Supplier<@Nullable String>>> warnings = new ArrayList<>();
     private volatile long index;
+    private Supplier<StateMachine> stateMachine = () -> {
+        throw unsupported();
+    };
 
     DirectNode(int formatLevel, BiFunction<CommittedCommand, @Nullable CallKey, byte[]> apply) {
         this.formatLevel = formatLevel;
         this.apply = apply;
+    }
+
+    void use(Supplier<StateMachine> ofLeader) {
+        stateMachine = ofLeader;
+    }
+
+    @Override
+    public StateMachine stateMachine() {
+        return stateMachine.get();
     }
 
     @Override
@@ -126,31 +137,6 @@ final class DirectNode implements RaftNode {
 
     @Override
     public CompletableFuture<byte[]> resolve(String commandId, Duration timeout) {
-        throw unsupported();
-    }
-
-    @Override
-    public List<CommittedCommand> commands(long from, int entries) {
-        throw unsupported();
-    }
-
-    @Override
-    public boolean handOverLeadership(Duration timeout) {
-        throw unsupported();
-    }
-
-    @Override
-    public CompletableFuture<Void> change(ClusterChange change, Duration timeout) {
-        throw unsupported();
-    }
-
-    @Override
-    public CompletableFuture<Void> recover() {
-        throw unsupported();
-    }
-
-    @Override
-    public void backUp(OutputStream out) {
         throw unsupported();
     }
 

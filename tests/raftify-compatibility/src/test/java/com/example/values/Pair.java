@@ -8,6 +8,7 @@ import io.raftify.node.CommittedCommand;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.HistoryGuard;
 import io.raftify.replication.HistorySettings;
+import io.raftify.replication.ReplicatedStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +43,10 @@ final class Pair implements AutoCloseable {
         this.log = log;
         this.replayRecord = Files.createDirectories(replayRecord);
         node = new DirectNode(tested.formatLevel(), this::apply);
-        leader = new Replica(tested, beans, context -> context.registerBean(RaftNode.class, () -> node));
+        leader = new Replica(tested, beans, context -> {
+            node.use(() -> context.getBean(ReplicatedStateMachine.class));
+            context.registerBean(RaftNode.class, () -> node);
+        });
         HistorySettings history = new HistorySettings(replayRecord, 0, Set.of(), Duration.ZERO);
         follower = new Replica(tested, beans, context -> context.registerBean(HistorySettings.class, () -> history));
         follower.bean(HistoryGuard.class).start();

@@ -1,6 +1,7 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,25 @@ class ClientVersionsTests {
             cluster.startClients(PATIENT).assertWork();
 
             failOver(cluster);
+        }
+    }
+
+    /** The clients identify their calls by keys at level 2, and by sessions afterwards. */
+    @Test
+    void noCallIsLostOrRepeatedWhileTheFirstUpgradedMemberRaisesTheLevel() throws Exception {
+        try (MixedCluster cluster = new MixedCluster("client-versions/raised", Clients.MEMBER_OPTIONS)) {
+            cluster.foundOnTheRelease(2);
+            Clients calls = cluster.startClients(PATIENT);
+            MemberProcess first = cluster.members().get(0);
+            first.stop(true);
+
+            assertNoCallIsLostOrRepeated(cluster, () -> {
+                cluster.start(first, cluster.current());
+                first.awaitReady();
+                await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> cluster.assertLevel(4));
+            });
+
+            calls.assertWork();
         }
     }
 

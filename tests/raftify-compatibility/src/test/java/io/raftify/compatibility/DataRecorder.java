@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,6 +67,12 @@ final class DataRecorder {
             case 3 -> InvoiceDesk.OPTION;
             default -> Catalog.OPTION;
         };
+    }
+
+    /** The options, and what this version needs in addition to open data of that level. */
+    static String[] opening(int level, String... options) {
+        return Stream.concat(Stream.of(options), level < 4 ? Stream.of(RAISE_TO_LEVEL_4) : Stream.empty())
+                .toArray(String[]::new);
     }
 
     /** Records format level 1. */

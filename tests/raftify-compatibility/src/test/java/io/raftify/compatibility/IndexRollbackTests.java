@@ -23,7 +23,7 @@ class IndexRollbackTests {
     private int round;
 
     @ParameterizedTest
-    @ValueSource(ints = {4})
+    @ValueSource(ints = {1, 4})
     void indexIsNeverStale(int level) throws Exception {
         try (MixedCluster cluster = new MixedCluster("index-rollback/level-" + level, OPTIONS)) {
             members.addAll(cluster.members());

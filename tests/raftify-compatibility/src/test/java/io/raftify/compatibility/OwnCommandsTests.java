@@ -34,7 +34,10 @@ class OwnCommandsTests {
         Archives.extract(release.file(OwnCommandsRecorder.directory(level) + "/members.zip"), work);
         try (LocalCluster cluster = new LocalCluster(work)) {
             for (String id : OwnCommandsRecorder.REPLAYING) {
-                cluster.start(id, LocalCluster.MEMBERS, DataRecorder.beansOption(level), OTHER_BUILD);
+                cluster.start(
+                        id,
+                        LocalCluster.MEMBERS,
+                        DataRecorder.opening(level, DataRecorder.beansOption(level), OTHER_BUILD));
             }
 
             for (String id : OwnCommandsRecorder.REPLAYING) {

@@ -53,9 +53,11 @@ class ReleasedEntriesTests {
                 release,
                 Jvm.classPath(),
                 work,
-                List.of("-Dspring.main.sources=" + EarlyClock.class.getName()),
+                Stream.of(DataRecorder.opening(level, EarlyClock.OPTION))
+                        .map(option -> option.replaceFirst("--", "-D"))
+                        .toList(),
                 HotelRecorder.call(HotelRecorder.KEY, level),
-                HotelRecorder.call(NEW_KEY, level));
+                HotelRecorder.call(NEW_KEY, 4));
 
         assertThat(Files.readAllLines(work.resolve(HotelRun.STATE_BEFORE)))
                 .as("the member's state")
@@ -67,6 +69,6 @@ class ReleasedEntriesTests {
         assertThat(work.resolve(answer)).as("the answer to a retry").hasSameTextualContentAs(baseline.resolve(answer));
         assertThat(Files.readAllLines(work.resolve(HotelRun.answerFile(NEW_KEY))))
                 .as("the answer to a new call")
-                .isEqualTo(level >= 4 ? AT_LEVEL_4 : Files.readAllLines(baseline.resolve(answer)));
+                .isEqualTo(AT_LEVEL_4);
     }
 }

@@ -24,7 +24,7 @@ class RollingUpgradeTests {
 
     /** Both clients run throughout, so each meets the members of the release, mixed members and those of this version. */
     @ParameterizedTest
-    @ValueSource(ints = {4})
+    @ValueSource(ints = {2, 4})
     void allStateSurvivesAndClientsOfBothVersionsWork(int level) throws Exception {
         try (MixedCluster cluster = new MixedCluster("rolling-upgrade/level-" + level, Clients.MEMBER_OPTIONS)) {
             cluster.foundOnTheRelease(level);
@@ -64,7 +64,7 @@ class RollingUpgradeTests {
 
     /** The replay records lack the last commands, so only members that recognize the deciding build as their own may continue. */
     @ParameterizedTest
-    @ValueSource(ints = {4})
+    @ValueSource(ints = {2, 4})
     void membersThatWereKilledUnderLoadServeAfterAnUpgradeOfRaftifyAlone(int level) throws Exception {
         try (MixedCluster cluster =
                 new MixedCluster("rolling-upgrade/killed-level-" + level, List.of(Features.OPTION))) {

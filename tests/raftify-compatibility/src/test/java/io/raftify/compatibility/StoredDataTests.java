@@ -82,14 +82,15 @@ class StoredDataTests {
 
     /** Users of the file store never had to configure it. */
     private static String[] options(String store) {
-        return store.equals("file") ? new String[0] : new String[] {"--raftify.storage.type=" + store};
+        return store.equals("file")
+                ? DataRecorder.opening(1, EarlyClock.OPTION)
+                : DataRecorder.opening(1, EarlyClock.OPTION, "--raftify.storage.type=" + store);
     }
 
     private static Ledger.Statement statement(Release release, String store) {
         return JsonMapper.shared().readValue(release.file(store + "/statement.json"), Ledger.Statement.class);
     }
 
-    /** At format level 1, keys expire by the clocks of two proposers. The recorded ones never do, as long as only n1 proposes. */
     static void assertOnlyNewKeysAreApplied(Ledger ledger, Ledger.Statement recorded) {
         assertThat(recorded.receipts()).isNotEmpty();
         for (Ledger.Receipt receipt : recorded.receipts()) {

@@ -31,7 +31,7 @@ class StoredJournalTests {
         }
 
         String[] options() {
-            return new String[] {"--raftify.storage.type=" + store};
+            return DataRecorder.opening(level, "--raftify.storage.type=" + store);
         }
     }
 

@@ -110,7 +110,8 @@ class StoredTablesDataTests {
         Path backup = work.resolve("backup.zip");
         Archives.extract(baseline.resolve("members.zip"), members);
         try (LocalCluster cluster = new LocalCluster(members)) {
-            LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, beans, Courier.UNAVAILABLE));
+            LocalCluster.MEMBERS.forEach(id -> cluster.start(
+                    id, LocalCluster.MEMBERS, DataRecorder.opening(recording.level(), beans, Courier.UNAVAILABLE)));
             assertThat(DataRecorder.awaitAttempts(cluster)).isEqualTo(effects);
             RaftNode node = cluster.node("n1");
             PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
@@ -153,7 +154,8 @@ class StoredTablesDataTests {
                 .as("merged, unmerged and logged rows")
                 .containsExactly(List.of(98), List.of(105));
 
-        String[] options = {DataRecorder.beansOption(level), "--raftify.storage.type=" + store};
+        String[] options =
+                DataRecorder.opening(level, DataRecorder.beansOption(level), "--raftify.storage.type=" + store);
         Archives.extract(members, work.resolve("members"));
         try (LocalCluster cluster = new LocalCluster(work.resolve("members"))) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, options));
@@ -214,6 +216,7 @@ class StoredTablesDataTests {
             }
         }
         StoredDataTests.assertOnlyNewKeysAreApplied(cluster.ledger("n1"), recorded);
+        assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         assertFeaturesContinue(
                 cluster.context("n1").getBean(Features.class),
                 cluster.context("n1").getBean(Orders.class),

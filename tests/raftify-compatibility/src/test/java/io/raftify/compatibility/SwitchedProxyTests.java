@@ -124,22 +124,6 @@ class SwitchedProxyTests {
         }
     }
 
-    @Test
-    void systemPropertyRestoresTheClientOfPreview4() {
-        System.setProperty("raftify.compatibility", "preview-4");
-        try (RaftClient client = new RaftClient(List.of(proxy.address()), PLAIN, CALL_TIMEOUT)) {
-            assertFollows(client);
-
-            proxy.refuseConnections();
-
-            String key = newKey();
-            assertThatThrownBy(() -> post(client, key)).isInstanceOf(CallFailedException.class);
-            assertThat(keysIn(blue)).doesNotContain(key);
-        } finally {
-            System.clearProperty("raftify.compatibility");
-        }
-    }
-
     private void assertFollows(RaftClient client) {
         awaitCallsIn(blue, client);
         proxy.switchTo(green);
@@ -175,10 +159,9 @@ class SwitchedProxyTests {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--raftify.client.follow-other-cluster=true", "--raftify.compatibility=preview-4"})
-    void beansLocksAndEventsFollowButNoRetryDoes(String option) {
-        try (ConfigurableApplicationContext client = startClient(option)) {
+    @Test
+    void beansLocksAndEventsFollowButNoRetryDoes() {
+        try (ConfigurableApplicationContext client = startClient("--raftify.client.follow-other-cluster=true")) {
             Ledger ledger = client.getBean(Ledger.class);
             awaitEventsFrom(blue, client);
             Lease lease = lock(client, newKey());

@@ -42,7 +42,7 @@ class TasksUpgradeTests {
     private final Set<String> attempts = new HashSet<>();
 
     @ParameterizedTest
-    @ValueSource(ints = {4})
+    @ValueSource(ints = {2, 4})
     void timersAndEffectsArriveWholeAfterTheUpgrade(int level) throws Exception {
         try (MixedCluster cluster = new MixedCluster("tasks-upgrade/level-" + level, OrderDesk.OPTIONS)) {
             members.addAll(cluster.members());

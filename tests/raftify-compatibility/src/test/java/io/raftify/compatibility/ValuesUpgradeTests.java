@@ -17,7 +17,7 @@ class ValuesUpgradeTests {
     private int customers;
 
     @ParameterizedTest
-    @ValueSource(ints = {4})
+    @ValueSource(ints = {2, 4})
     void bucketsAndMetadataArriveWholeAfterTheUpgrade(int level) throws Exception {
         try (MixedCluster cluster = new MixedCluster("values-upgrade/level-" + level, Customers.OPTIONS)) {
             MemberProcess n1 = cluster.members().get(0);

@@ -19,8 +19,6 @@ public final class Generator {
     private static final List<Settings> OTHER_SETTINGS = List.of(
             new Settings(2, ""),
             new Settings(3, ""),
-            new Settings(3, "\"raftify.compatibility\", \"preview-4\""),
-            new Settings(2, "\"raftify.compatibility\", \"preview-3\""),
             new Settings(4, "\"raftify.proposal.send-transient-fields\", \"true\""));
 
     private final List<Leaf> leaves = Leaves.all();
