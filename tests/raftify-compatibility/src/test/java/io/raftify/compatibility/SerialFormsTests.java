@@ -12,6 +12,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -89,9 +91,12 @@ class SerialFormsTests {
                 .containsExactly(line + " is no longer part of a serial form. Restore it");
     }
 
-    private static List<Class<?>> supportedClasses() throws IOException, ClassNotFoundException {
-        return SerialVersions.neededByFiles(
-                JavaApi.supportedStubs(JavaApi.SUPPORTED_TYPES).keySet());
+    /** Includes the samples, because a stored object must stay readable after its class has become internal. */
+    private static List<Class<?>> supportedClasses() throws IOException, ReflectiveOperationException {
+        Set<String> files =
+                new TreeSet<>(JavaApi.supportedStubs(JavaApi.SUPPORTED_TYPES).keySet());
+        SerialSamples.byClassName().keySet().forEach(name -> files.add(name.replace('.', '/') + ".class"));
+        return SerialVersions.neededByFiles(files);
     }
 
     private static Map<String, byte[]> streamsOf(Release release) throws IOException {

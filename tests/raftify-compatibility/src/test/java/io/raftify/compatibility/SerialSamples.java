@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.util.SerializationUtils;
 
-/** One object of each supported serializable class. Never change a sample, because the baselines hold it. */
+/** One object of each serializable class that a release has supported. Never change a sample, because the baselines hold it. */
 @NullMarked
 final class SerialSamples {
 
@@ -57,7 +57,6 @@ final class SerialSamples {
         return samples;
     }
 
-    @SuppressWarnings("deprecation")
     private static List<Serializable> all() throws ReflectiveOperationException {
         IllegalArgumentException cause = new IllegalArgumentException("the cause");
         return List.of(

@@ -72,11 +72,13 @@ class SupportedTypesTests {
         assertThat(publicTypes())
                 .filteredOn(type -> type.matches("io\\.raftify\\.(annotation|client|leadership|node|test)\\.\\w+"))
                 .isNotEmpty()
-                // Client mode needs these, and they share package-private code with RaftClient.
-                .filteredOn(type ->
-                        !type.matches("io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RetryKeys)"))
+                // The Spring modules need these, and RaftClient uses them too.
+                .filteredOn(type -> !type.matches(
+                        "io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RemovedProperty|RetryKeys)"))
                 // The Spring modules see a member only through this package.
                 .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.\\w*Referee"))
+                // raftify's own state machine needs these, in signatures or across modules.
+                .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.(MigratedKeys|PeerTables|Standby)"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();
@@ -90,9 +92,6 @@ class SupportedTypesTests {
                     .filter(file ->
                             !CONTRIBUTOR_PAGES.contains(file.getFileName().toString()))
                     .forEach(pages::add);
-        }
-        try (Stream<Path> files = Files.list(DOCS.resolve("previews"))) {
-            files.forEach(pages::add);
         }
         List<String> found = new ArrayList<>();
         for (Path page : pages) {
