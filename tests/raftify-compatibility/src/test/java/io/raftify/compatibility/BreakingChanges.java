@@ -32,7 +32,11 @@ final class BreakingChanges {
         }
 
         boolean covers(String entry, String found) {
-            return this == BEAN ? Pattern.compile(entry).matcher(found).find() : entry.equals(found);
+            return switch (this) {
+                case API, CONTRACT -> found.equals(entry);
+                case TEST -> found.equals(entry) || found.startsWith(entry + "/");
+                case BEAN -> Pattern.compile(entry).matcher(found).find();
+            };
         }
     }
 

@@ -87,6 +87,14 @@ class BreakingChangesTests {
     }
 
     @Test
+    void entryOfATestCoversItsInvocationsOnly() {
+        LISTED.assertLists(Kind.TEST, List.of("BoxTests/hasExactlyTheseFields/#2"), "");
+
+        assertThatThrownBy(() -> LISTED.assertLists(Kind.TEST, List.of("BoxTests/hasExactlyTheseFieldsToo"), ""))
+                .hasMessageContaining("\ntest BoxTests/hasExactlyTheseFieldsToo");
+    }
+
+    @Test
     void entryOfABeanIsAPatternForItsRefusal() {
         LISTED.assertLists(Kind.BEAN, List.of("buy() reads the clock", "sell() reads the date"), "");
 

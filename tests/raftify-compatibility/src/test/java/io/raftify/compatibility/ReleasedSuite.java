@@ -52,6 +52,7 @@ final class ReleasedSuite {
         Archives.write(
                 launcher.resolve("launcher.jar"),
                 Archives.read(Path.of("target", "test-classes"), file -> file.endsWith("/TestLauncher.class")));
+        writeTestNodes();
         List<Callable<List<String>>> runs = new ArrayList<>();
         select().forEach((module, classes) -> runs.add(() -> run(module, classes, launcher.resolve("launcher.jar"))));
         ExecutorService threads = Executors.newFixedThreadPool(JVMS);
@@ -70,6 +71,24 @@ final class ReleasedSuite {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /**
+     * The release's tests run their beans on a test double of {@code RaftNode}, which must implement every method that this version has
+     * added. So they get the doubles of this version. Otherwise one listed break would hide all others in those tests.
+     */
+    private void writeTestNodes() throws IOException {
+        Map<String, byte[]> classes = new HashMap<>();
+        for (Path entry : Jvm.classPath()) {
+            if (entry.getFileName().toString().matches("test-classes|raftify-.*-tests\\.jar")) {
+                classes.putAll(Archives.read(entry, file -> file.startsWith("io/raftify/testnode/")));
+            }
+        }
+        Archives.write(testNodes(), classes);
+    }
+
+    private Path testNodes() {
+        return reports().resolve("launcher/test-nodes.jar");
     }
 
     /** The names of the selected classes, by module. */
@@ -129,6 +148,7 @@ final class ReleasedSuite {
                 new ArrayList<>(List.of(results.toString(), System.getProperty(TAGS_PROPERTY, "!slow")));
         arguments.addAll(classes);
         List<Path> entries = new ArrayList<>(classPath.of(module));
+        entries.add(0, testNodes());
         entries.add(launcher);
         ProcessBuilder tests = Jvm.command(entries, options, TestLauncher.class, arguments)
                 .directory(build.workDirectory(module).toFile());

@@ -32,12 +32,33 @@ final class TestLauncher implements TestExecutionListener {
                 .thenRun(() -> Runtime.getRuntime().halt(1));
         LauncherDiscoveryRequestBuilder request =
                 LauncherDiscoveryRequestBuilder.request().filters(TagFilter.includeTags(arguments[1]));
-        List.of(arguments).subList(2, arguments.length).forEach(name -> request.selectors(selectClass(name)));
         TestLauncher listener = new TestLauncher();
+        List.of(arguments).subList(2, arguments.length).stream()
+                .filter(listener::links)
+                .forEach(name -> request.selectors(selectClass(name)));
         LauncherFactory.create().execute(request.build(), listener);
         Files.write(Path.of(arguments[0]), listener.results);
         // A failed test may have left threads behind.
         System.exit(0);
+    }
+
+    /** A class that needs a removed type fails alone. JUnit would otherwise run none of the classes. */
+    private boolean links(String name) {
+        try {
+            Class<?> type = Class.forName(name, false, TestLauncher.class.getClassLoader());
+            var unusedMethods = type.getDeclaredMethods();
+            var unusedClasses = type.getDeclaredClasses();
+            return true;
+        } catch (ClassNotFoundException | LinkageError broken) {
+            record("FAILED " + name);
+            broken.printStackTrace(System.out);
+            return false;
+        }
+    }
+
+    private void record(String line) {
+        results.add(line);
+        System.out.println(line);
     }
 
     @Override
@@ -48,9 +69,7 @@ final class TestLauncher implements TestExecutionListener {
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         if (test.isTest() || result.getStatus() != TestExecutionResult.Status.SUCCESSFUL) {
-            String line = result.getStatus() + " " + nameOf(test);
-            results.add(line);
-            System.out.println(line);
+            record(result.getStatus() + " " + nameOf(test));
             result.getThrowable().ifPresent(failure -> failure.printStackTrace(System.out));
         }
     }
