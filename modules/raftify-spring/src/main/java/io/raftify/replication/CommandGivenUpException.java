@@ -1,11 +1,11 @@
 package io.raftify.replication;
 
 /** The outcome of a command that preview 1 gave up. Internal: only migrated data holds it, under this class name. */
-public final class CommandGivenUpException extends RuntimeException {
+final class CommandGivenUpException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    public CommandGivenUpException(String message) {
+    CommandGivenUpException(String message) {
         super(message);
     }
 }

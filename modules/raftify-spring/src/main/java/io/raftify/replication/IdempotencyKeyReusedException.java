@@ -1,11 +1,11 @@
 package io.raftify.replication;
 
 /** Internal: nothing throws this class, but stored outcomes may hold its name. Applications catch the superclass. */
-public final class IdempotencyKeyReusedException extends io.raftify.node.IdempotencyKeyReusedException {
+final class IdempotencyKeyReusedException extends io.raftify.node.IdempotencyKeyReusedException {
 
     private static final long serialVersionUID = 1L;
 
-    public IdempotencyKeyReusedException(String message) {
+    IdempotencyKeyReusedException(String message) {
         super(message);
     }
 }

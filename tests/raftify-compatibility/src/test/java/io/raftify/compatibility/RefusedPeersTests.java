@@ -34,7 +34,7 @@ class RefusedPeersTests {
                                     .valueStream()
                                     .map(peer -> peer.path("lastError").asString("")))
                             .hasSize(2)
-                            .allMatch(error -> error.contains(property) && error.contains("Remove that property")));
+                            .allMatch(error -> error.contains(property) && error.contains("back to preview 11")));
             long lastIndex = status(upgraded).required("lastIndex").asLong();
             JsonNode receipt = others.get(0).call("POST", "/ledger/beside-the-refusal");
             assertThat(upgraded.http().send("GET", "/actuator/health/readiness").statusCode())

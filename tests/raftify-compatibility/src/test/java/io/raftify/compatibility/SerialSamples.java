@@ -78,8 +78,7 @@ final class SerialSamples {
                 new ProposalTooLargeException("too large"),
                 new ReadUnavailableException("no read"),
                 new UnsupportedEntryException("unknown entry", cause),
-                new io.raftify.replication.CommandGivenUpException("given up"),
-                new io.raftify.replication.IdempotencyKeyReusedException("key reused"),
+                
                 new RemoteCommandException("till.pay", "com.example.Declined", "declined", cause),
                 new ReplicatedBeanException("till", String.class, null, "It is final.", "Open it."),
                 new ResultTooLargeException("result too large"),

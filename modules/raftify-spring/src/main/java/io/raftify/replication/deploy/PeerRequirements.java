@@ -33,11 +33,13 @@ final class PeerRequirements {
         }
         if (!report.getMayStandBy()) {
             return "has raftify.deployment.standby=false or raftify.compatibility=preview-4, so an edited command could give"
-                    + " two answers. Remove that property, and restart it with the release that it runs now";
+                    + " two answers. Roll the upgraded members back to preview 11, and deploy the removal of that"
+ + " property there first";
         }
         if (report.getKnowsEarlierRelease()) {
             return "does not compare its state by the rules of this release, because it knows a member without those rules."
-                    + " Upgrade that member to preview 11 or remove it, even if it is down";
+                    + " Roll the upgraded members back to preview 11. Then upgrade that member to preview 11 or remove"
+ + " it, even if it is down";
         }
         return null;
     }

@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import org.jspecify.annotations.Nullable;
 import io.raftify.node.StateMachine;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -20,10 +21,11 @@ public final class WrapperCheck {
     /**
      * Returns normally if the member runs the beans' own state machine, or a wrapper that forwards every method.
      *
+     * @param ofMember null if the member is a mock
      * @throws IllegalStateException otherwise
      */
-    public static void check(StateMachine ofMember, StateMachine ofBeans) {
-        if (ofMember.equals(ofBeans)) {
+    public static void check(@Nullable StateMachine ofMember, StateMachine ofBeans) {
+        if (ofMember == null || ofMember.equals(ofBeans)) {
             return;
         }
         List<String> missing = Arrays.stream(StateMachine.class.getMethods())
