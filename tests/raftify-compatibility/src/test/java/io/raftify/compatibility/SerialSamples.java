@@ -78,7 +78,6 @@ final class SerialSamples {
                 new ProposalTooLargeException("too large"),
                 new ReadUnavailableException("no read"),
                 new UnsupportedEntryException("unknown entry", cause),
-                
                 new RemoteCommandException("till.pay", "com.example.Declined", "declined", cause),
                 new ReplicatedBeanException("till", String.class, null, "It is final.", "Open it."),
                 new ResultTooLargeException("result too large"),

@@ -34,12 +34,12 @@ final class PeerRequirements {
         if (!report.getMayStandBy()) {
             return "has raftify.deployment.standby=false or raftify.compatibility=preview-4, so an edited command could give"
                     + " two answers. Roll the upgraded members back to preview 11, and deploy the removal of that"
- + " property there first";
+                    + " property there first";
         }
         if (report.getKnowsEarlierRelease()) {
             return "does not compare its state by the rules of this release, because it knows a member without those rules."
                     + " Roll the upgraded members back to preview 11. Then upgrade that member to preview 11 or remove"
- + " it, even if it is down";
+                    + " it, even if it is down";
         }
         return null;
     }

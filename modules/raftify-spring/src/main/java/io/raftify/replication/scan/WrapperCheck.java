@@ -1,12 +1,12 @@
 package io.raftify.replication.scan;
 
-import org.jspecify.annotations.Nullable;
 import io.raftify.node.StateMachine;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
