@@ -300,6 +300,7 @@ class WriteBoundTests {
     @Test
     void oversizedValueOfAnOlderLevelCanBeRemoved() {
         context(Library.class, Archive.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(2);
             Library library = context.getBean(Library.class);
             library.add(0, 33 * MIB);
             context.getBean(SingleMemberNode.class).setFormatLevel(3);
