@@ -1,17 +1,14 @@
 package io.raftify.replication;
 
 import io.raftify.internal.FormatFeature;
-import io.raftify.testnode.LoneNode;
 import io.raftify.node.CallKey;
-import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Role;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StorageStatus;
-import java.io.OutputStream;
+import io.raftify.testnode.LoneNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class ImmediateNode extends LoneNode {
 
     private final StateMachine stateMachine;
-    
+
     private long index;
     private byte @Nullable [] answer;
     private byte[] lastAnswer = new byte[0];
     private List<byte[]> recorded = new ArrayList<>();
 
     ImmediateNode(StateMachine stateMachine) {
-        
+
         this.stateMachine = stateMachine;
         stateMachine.useFormatLevel(formatLevel());
     }
@@ -85,12 +82,12 @@ final class ImmediateNode extends LoneNode {
     }
 
     @Override
-public StateMachine stateMachine() {
-return stateMachine;
-}
+    public StateMachine stateMachine() {
+        return stateMachine;
+    }
 
-@Override
-public int formatLevel() {
+    @Override
+    public int formatLevel() {
         return FormatFeature.highestLevel();
     }
 
@@ -130,16 +127,6 @@ public int formatLevel() {
 
     @Override
     public void addListener(RaftNodeListener listener) {}
-
-
-
-
-
-
-
-
-
-
 
     @Override
     public CompletableFuture<Long> snapshot() {

@@ -3,7 +3,6 @@ package io.raftify.replication;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.benchmarks.shop.app.RandomOrders;
 import io.raftify.benchmarks.shop.app.Shop;
-import io.raftify.internal.FormatFeature;
 import io.raftify.replication.timers.TimerLifecycle;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.storage.table.MemberTables;
@@ -48,7 +47,7 @@ final class ImmediateShop implements AutoCloseable {
         node = context.getBean(ImmediateNode.class);
         ReplicatedStateMachine stateMachine = context.getBean(ReplicatedStateMachine.class);
         stateMachine.attach(tables.current());
-        
+
         context.getBeanProvider(Shop.class).ifAvailable(shop -> shop.open(0, ORDERS.size()));
     }
 

@@ -59,7 +59,7 @@ public final class ModelBenchmarks {
         for (String size : sizes.length > 0 ? sizes : new String[] {"300", "3000"}) {
             Path directory = Files.createTempDirectory("raftify-model");
             try {
-                
+
                 generate(Integer.parseInt(size), directory);
                 Map<String, List<long[]>> figures = new LinkedHashMap<>();
                 for (int round = 0; round < ROUNDS; round++) {
@@ -77,7 +77,7 @@ public final class ModelBenchmarks {
     }
 
     /** Each class has 1.5 two-way associations, and every class leads to every other. */
-    private static void generate(int classes,  Path directory) throws IOException {
+    private static void generate(int classes, Path directory) throws IOException {
         List<StringBuilder> fields =
                 Stream.generate(StringBuilder::new).limit(classes).toList();
         Random random = new Random(1);
