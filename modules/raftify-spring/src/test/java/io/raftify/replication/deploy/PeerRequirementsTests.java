@@ -42,7 +42,7 @@ class PeerRequirementsTests {
 
     @Test
     void peerWithoutStandbysIsRefused() {
-        assertThat(refusal(report.setMayStandBy(false))).contains("raftify.deployment.standby=false", "Remove");
+        assertThat(refusal(report.setMayStandBy(false))).contains("raftify.deployment.standby=false", "back to preview 11");
     }
 
     @Test

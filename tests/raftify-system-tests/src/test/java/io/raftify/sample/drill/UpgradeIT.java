@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A rolling upgrade of the packaged sample as real processes , and back. The next build has a new command with a new bean, a
+ * A rolling upgrade of the packaged sample as real processes, and back. The next build has a new command with a new bean, a
  * command with another argument, a new field, and one of another name; snapshots are taken all the time.
  */
 @Tag("slow")
