@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -20,10 +21,11 @@ public final class WrapperCheck {
     /**
      * Returns normally if the member runs the beans' own state machine, or a wrapper that forwards every method.
      *
+     * @param ofMember null if the member is a mock
      * @throws IllegalStateException otherwise
      */
-    public static void check(StateMachine ofMember, StateMachine ofBeans) {
-        if (ofMember.equals(ofBeans)) {
+    public static void check(@Nullable StateMachine ofMember, StateMachine ofBeans) {
+        if (ofMember == null || ofMember.equals(ofBeans)) {
             return;
         }
         List<String> missing = Arrays.stream(StateMachine.class.getMethods())
