@@ -26,16 +26,6 @@ class ApiSignaturesTests {
     /** Generated from the gRPC service, which is supported and which {@link ContractTests} checks. */
     private static final String GRPC_SERVICE = "io.raftify.client.wire.";
 
-    /**
-     * A program never calls these types: a wrapper of the state machine only passes them on, and only the member looks for
-     * {@code MigratedKeys}. So their members are internal. {@link JavaApiTests} notices if one gets another name.
-     */
-    private static final List<String> PASSED_ON = List.of(
-            "io.raftify.replication.ReplicatedStateMachine uses io.raftify.node.MigratedKeys",
-            "io.raftify.node.StateMachine.standby() uses io.raftify.node.Standby",
-            "io.raftify.replication.ReplicatedStateMachine.standby() uses io.raftify.node.Standby",
-            "io.raftify.node.StoredSnapshot.peerTables() uses io.raftify.node.PeerTables");
-
     @Test
     void supportedSignaturesNameNoInternalTypes() throws IOException, ClassNotFoundException {
         Set<String> supported = Set.copyOf(JavaApi.supportedTypes(JavaApi.SUPPORTED_TYPES));
@@ -47,7 +37,7 @@ class ApiSignaturesTests {
 
         assertThat(types).hasSizeGreaterThanOrEqualTo(supported.size());
         assertThat(internalTypesIn(new ClassFileImporter().importClasses(types), supported))
-                .containsExactlyInAnyOrderElementsOf(PASSED_ON);
+                .isEmpty();
     }
 
     @Test

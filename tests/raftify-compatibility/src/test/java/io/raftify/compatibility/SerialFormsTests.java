@@ -65,7 +65,8 @@ class SerialFormsTests {
                 .filteredOn(type -> Modifier.isPublic(type.getModifiers()) && !Modifier.isAbstract(type.getModifiers()))
                 .map(Class::getName)
                 .as("Add each new class to SerialSamples")
-                .containsExactlyInAnyOrderElementsOf(SerialSamples.byClassName().keySet());
+                .isNotEmpty()
+                .isSubsetOf(SerialSamples.byClassName().keySet());
     }
 
     @Test

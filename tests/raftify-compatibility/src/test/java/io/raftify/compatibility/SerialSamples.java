@@ -78,6 +78,8 @@ final class SerialSamples {
                 new ProposalTooLargeException("too large"),
                 new ReadUnavailableException("no read"),
                 new UnsupportedEntryException("unknown entry", cause),
+                internal("io.raftify.replication.CommandGivenUpException", "given up"),
+                internal("io.raftify.replication.IdempotencyKeyReusedException", "key reused"),
                 new RemoteCommandException("till.pay", "com.example.Declined", "declined", cause),
                 new ReplicatedBeanException("till", String.class, null, "It is final.", "Open it."),
                 new ResultTooLargeException("result too large"),
@@ -85,6 +87,14 @@ final class SerialSamples {
                 new UnsupportedCommandException("till.pay", 2, "not supported", List.of("n2"), List.of("n3")),
                 new Journal.MismatchException("another history"),
                 new DamagedException("damaged"));
+    }
+
+    /** An exception whose class is no longer public. */
+    private static Throwable internal(String className, String message) throws ReflectiveOperationException {
+        Constructor<? extends Throwable> constructor =
+                Class.forName(className).asSubclass(Throwable.class).getDeclaredConstructor(String.class);
+        constructor.setAccessible(true);
+        return constructor.newInstance(message);
     }
 
     /** Only the client can call this constructor. */

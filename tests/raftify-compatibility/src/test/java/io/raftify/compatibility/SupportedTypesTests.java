@@ -77,8 +77,6 @@ class SupportedTypesTests {
                         "io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RemovedProperty|RetryKeys)"))
                 // The Spring modules see a member only through this package.
                 .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.\\w*Referee"))
-                // raftify's own state machine needs these, in signatures or across modules.
-                .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.(MigratedKeys|PeerTables|Standby)"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();
