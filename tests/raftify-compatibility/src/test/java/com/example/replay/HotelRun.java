@@ -38,7 +38,6 @@ public final class HotelRun {
     /** Takes a data directory, and calls as {@code key=rooms}. Makes the calls, and ends like a killed process. */
     public static void main(String[] arguments) {
         Path data = Path.of(arguments[0]);
-        int exitCode = 1;
         try {
             if (Files.exists(data)) {
                 List<String> replayed = new ArrayList<>();
@@ -46,12 +45,11 @@ public final class HotelRun {
                 Files.write(Path.of(TEST_KIT), replayed);
             }
             serve(data, List.of(arguments).subList(1, arguments.length));
-            exitCode = 0;
         } catch (IOException | RuntimeException | AssertionError failure) {
             failure.printStackTrace();
-        } finally {
-            Runtime.getRuntime().halt(exitCode);
+            Runtime.getRuntime().halt(1);
         }
+        Runtime.getRuntime().halt(0);
     }
 
     private static void serve(Path data, List<String> calls) throws IOException {
