@@ -42,7 +42,8 @@ class PeerRequirementsTests {
 
     @Test
     void peerWithoutStandbysIsRefused() {
-        assertThat(refusal(report.setMayStandBy(false))).contains("raftify.deployment.standby=false", "back to preview 11");
+        assertThat(refusal(report.setMayStandBy(false)))
+                .contains("raftify.deployment.standby=false", "back to preview 11");
     }
 
     @Test
