@@ -247,8 +247,11 @@ class TimersTests {
     @Test
     void versionWithoutTheHandlerParksUnlessItIsUnusedOrRetired() {
         List<byte[]> snapshots = new ArrayList<>();
-        context(Script.class).withBean(Effects.class, () -> new Effects()).run(context -> {
-            // At this level, the rows are in the snapshot itself.
+        // At level 2, the rows are in the snapshot itself. A running leader would propose their move to disk.
+        ApplicationContextRunner paused = context(Script.class)
+                .withBean(Effects.class, () -> new Effects())
+                .withPropertyValues(TimerPause.PROPERTY + "=true");
+        paused.run(context -> {
             context.getBean(SingleMemberNode.class).setFormatLevel(2);
             context.getBean(Script.class).add("a", null);
             snapshots.add(context.getBean(SingleMemberNode.class).writeSnapshot());
