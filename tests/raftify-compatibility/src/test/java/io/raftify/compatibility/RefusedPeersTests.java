@@ -8,18 +8,19 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** An operator upgrades the first member although the others still have a property that this version has removed. */
 @Tag("slow")
 class RefusedPeersTests {
 
+    /** The second property has also kept its cluster at format level 3. */
     @ParameterizedTest
-    @ValueSource(strings = {"raftify.deployment.standby=false", "raftify.compatibility=preview-4"})
-    void upgradedMemberWaitsUntilItsPeersHaveRemovedTheProperty(String property) throws Exception {
+    @CsvSource({"raftify.deployment.standby=false, 4", "raftify.compatibility=preview-4, 3"})
+    void upgradedMemberWaitsUntilItsPeersHaveRemovedTheProperty(String property, int level) throws Exception {
         try (MixedCluster cluster = new MixedCluster("refused-peers/" + property.replace('=', '-'), List.of())) {
-            cluster.foundOnTheRelease(4, "--" + property);
+            cluster.foundOnTheRelease(level, "--" + property);
             MemberProcess upgraded = cluster.members().get(0);
             List<MemberProcess> others = cluster.members().subList(1, 3);
 
