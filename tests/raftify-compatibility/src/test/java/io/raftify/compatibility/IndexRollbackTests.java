@@ -40,6 +40,9 @@ class IndexRollbackTests {
             n2.stop(false);
             cluster.start(n2, cluster.current(), INDEXED);
             n2.awaitReady();
+            compare();
+            // The index makes another build, which can lead only once a majority runs it.
+            cluster.restart(members.get(2), cluster.current(), INDEXED);
             n2.lead();
             sellAndCompare();
             for (MemberProcess member : members) {
