@@ -133,7 +133,7 @@ final class StateCheck {
                             + ", which loses its elements to the garbage collector, or compares them by identity. Members would differ.",
                     "Let it hold a HashMap instead.");
         }
-        if (first instanceof LinkedHashMap<?, ?> map && isInOrderOfAccess(map)) {
+        if (first instanceof LinkedHashMap<?, ?> map && ContainerKind.isInOrderOfAccess(map)) {
             throw refused(
                     what + " holds a " + LinkedHashMap.class.getName()
                             + " in the order of access. A get() in a query would reorder it on one member only.",
@@ -149,23 +149,6 @@ final class StateCheck {
                     what + " is null or unmodifiable, and raftify cannot create a "
                             + state.type().toClass().getSimpleName() + " to load a snapshot into.",
                     "Initialize the field with a modifiable collection, or declare it as a List, Set or Map.");
-        }
-    }
-
-    /** Does not show but in what it does. Tried on a copy, which has the order of what it is copied from. */
-    @SuppressWarnings("unchecked")
-    private static boolean isInOrderOfAccess(LinkedHashMap<?, ?> map) {
-        Object first = new Object();
-        try {
-            Map<Object, Object> copy = (Map<Object, Object>) map.clone();
-            copy.clear();
-            copy.put(first, first);
-            copy.put(new Object(), first);
-            copy.get(first);
-            return copy.size() == 2 && copy.keySet().iterator().next() != first;
-        } catch (RuntimeException ofItsOwn) {
-            // A class of the application's that does not take these keys; it may know what it does.
-            return false;
         }
     }
 
