@@ -88,7 +88,7 @@ final class NestedAtomicRule {
             }
         }
         caught.forEach((inner, site) -> advise(Cause.CAUGHT_ATOMIC, site, outer, inner));
-        if (outer.atomicity() == Atomicity.NONE) {
+        if (outer.atomicity() != Atomicity.DECLARED) {
             // It would not help to make a command atomic that also catches.
             uncaught.keySet().removeAll(caught.keySet());
             uncaught.forEach((inner, site) -> advise(Cause.NESTED_ATOMIC, site, outer, inner));
