@@ -51,8 +51,15 @@ import org.springframework.util.function.SingletonSupplier;
  *   <li>A finding that is not direct, about a value that one class assigns to a field of another class, or about a Kotlin generator in a
  *       property.
  *   <li>A snapshot query reads a field that may be either a view or a copy of heap state.
- *   <li>A command calls an atomic command, but is not atomic itself or catches the exception.
+ *   <li>A command catches the exception of another command that can fail on purpose after a write. If the call is on {@code this}, any
+ *       exception after a write counts.
+ *   <li>A command with {@code atomic = false} calls an atomic command that can fail on purpose after a write.
+ *   <li>An atomic command calls a command that states {@code atomic = false} and can write.
+ *   <li>A command compares two collections of the state with {@code ==}, or asks one for its class.
  * </ul>
+ *
+ * <p>A <em>write</em> changes the replicated state, a journal or a task, or publishes an event. A command fails <em>on purpose</em> by a
+ * {@code throw}, {@code orElseThrow}, an assertion or a failed future, unless it catches that exception itself.
  *
  * <p>A Kotlin default such as {@code created: Instant = Instant.now()} is no finding if the commands always pass that argument. If the
  * default calls a function of the application, that function is checked in any case.
@@ -97,6 +104,7 @@ public final class ApplicationAnalysis {
     private List<Setting> settingsOfCommands = List.of();
     private Map<Field, String> transientReads = Map.of();
     private Set<Method> unfitForJournals = Set.of();
+    private AtomicRules atomicRules = new AtomicRules(List.of(), Map.of(), InnerCommands.UNREAD);
     private @Nullable Set<Field> fieldsOfOtherCode;
 
     /** @param ownForm the interface of beans that serialize themselves */
@@ -115,6 +123,7 @@ public final class ApplicationAnalysis {
     /** Follows the commands and queries through the whole application. */
     public void follow(Application application) {
         try {
+            atomicRules = AtomicRules.unread(application);
             ApplicationCode code = new ApplicationCode(application.replicatedTypes());
             StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
             Collaborators collaborators = new Collaborators(files, application, code, state, unread::add);
@@ -133,7 +142,8 @@ public final class ApplicationAnalysis {
                     .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
             addNestedCalls(commands, rules.inCommands(), rules.inputs());
             transientReads = new TransientReads(commands).find();
-            findings.addAll(NestedAtomicRule.check(commands));
+            atomicRules = AtomicRules.check(commands, unread.isEmpty(), atomicRules);
+            findings.addAll(atomicRules.findings());
             unfitForJournals = JournalRule.unfitCommands(commands);
 
             Reach queries = collaborators.reachOf(Stream.concat(
@@ -300,6 +310,20 @@ public final class ApplicationAnalysis {
     /** The commands and timers that can change a journal, but do not declare {@code atomic = true}. */
     public Set<Method> unfitForJournals() {
         return unfitForJournals;
+    }
+
+    /**
+     * The commands and timers that state no {@code atomic}, and whose outcome the rollback by default may change. Each can write and then
+     * fail on purpose, or is a timer that can schedule its own task. The value is a clause with the reason, such as {@code it can write
+     * at Bank.java:12 and then fail on purpose at Bank.java:14}. The commands of raftify's own beans are never listed.
+     */
+    public Map<Method, String> keptChanges() {
+        return atomicRules.keptChanges();
+    }
+
+    /** Decides at run time whether a command may catch the exception of another one. */
+    public InnerCommands innerCommands() {
+        return atomicRules.innerCommands();
     }
 
     /** The constant names that commands pass to {@code schedule} or {@code cancel}, each with one such place. */

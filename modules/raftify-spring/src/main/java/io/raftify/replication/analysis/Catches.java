@@ -14,6 +14,7 @@ import io.raftify.replication.bytecode.ValueSources;
 import io.raftify.replication.bytecode.Walk;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 
 /**
- * Finds out whether a method can return normally after a call has thrown. A handler that throws on every path is no catch. Compilers
+ * Finds the catches after which a method can return normally when a call has thrown. A handler that throws on every path is no catch. Compilers
  * generate such handlers for {@code finally}, {@code synchronized} and try-with-resources.
  *
  * <p>It assumes that a call can throw any unchecked exception, and that a library passes on the exceptions of its callbacks.
@@ -36,27 +37,52 @@ import org.springframework.core.KotlinDetector;
 final class Catches {
 
     /** An object of these types runs its callbacks only when it is used. */
-    private static final Pattern LAZY_TYPES = Pattern.compile("Ljava/util/(stream|function)/|Lkotlin/sequences/");
+    private static final Pattern LAZY_TYPES = Pattern.compile("Ljava/util/(stream/|function/|Comparator;)|Lkotlin/sequences/");
 
     private static final Set<String> FUTURE_TYPES =
-            Set.of(CompletableFuture.class.getName(), CompletionStage.class.getName());
+            Set.of(CompletableFuture.class.getName(), CompletionStage.class.getName(), "reactor.core.publisher.Mono");
 
-    private static final Pattern RECOVERY = Pattern.compile("java/util/concurrent/\\w+ (exceptionally|handle)");
+    private static final Pattern RECOVERY = Pattern.compile("java/util/concurrent/\\w+ (exceptionally|handle)|reactor/core/publisher/Mono onError(Resume|Return|Complete)");
 
     /** A call that takes a callback. The receiver counts as the first argument. */
     private record Use(Call call, int argument) {}
 
     private final Reach reach;
-    private final Map<Site, Boolean> known = new HashMap<>();
+    private final Map<Site, Set<Class<?>>> known = new HashMap<>();
 
     Catches(Reach reach) {
         this.reach = reach;
     }
 
-    /** Whether a catch surrounds a call. If the instruction yields a callback, this examines the calls that can run the callback. */
-    boolean surround(Site site) {
+    /** The types that the catches around a call take. If the instruction yields a callback, this examines the calls that can run it. */
+    Set<Class<?>> around(Site site) {
         return known.computeIfAbsent(
-                site, unused -> dropsFuture(site) || callsThatRun(site).anyMatch(this::isCaught));
+                site,
+                unused -> dropsFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
+    }
+
+    /** The types that the handlers around a call replace by another exception, which a caller may catch. */
+    Set<Class<?>> replacedAround(Site site) {
+        return typesLeadingTo(this::throwsAnother, site);
+    }
+
+    /** The type that a handler of the method takes. A missing class is taken for {@code Throwable}. */
+    static Class<?> typeOf(TryCatchBlockNode handler, Code method, Reach reach) {
+        return handler.type == null
+                ? Throwable.class
+                : reach.load(method, handler.type).orElse(Throwable.class);
+    }
+
+    /** Whether the call returns an object that runs its callbacks only when it is used, such as a stream. */
+    static boolean isLazy(Call call) {
+        return LAZY_TYPES
+                .matcher(Type.getReturnType(call.descriptor()).getDescriptor())
+                .lookingAt();
+    }
+
+    /** Whether the method neither returns nor reads the failure of the future that the call returns. */
+    static boolean losesFailure(Call future) {
+        return Walk.<Site>stream(Stream.of(future), Catches::usesOfFailure).allMatch(Catches::returnsFuture);
     }
 
     /** A bean's proxy puts an exception into the future that it returns. A call on {@code this} passes no proxy. */
@@ -71,7 +97,7 @@ final class Catches {
             return reference.bsmArgs[0] instanceof Type implemented
                     && implemented.getReturnType().equals(Type.VOID_TYPE);
         }
-        return Walk.stream(Stream.of(site), Catches::usesOfFailure).allMatch(Catches::returnsFuture);
+        return losesFailure(call);
     }
 
     /** The instructions that take a failed future, and do not recover from its failure. */
@@ -81,7 +107,7 @@ final class Catches {
                 .filter(use -> !(use instanceof Call stage && stage.is(RECOVERY)));
     }
 
-    private static boolean returnsFuture(Site site) {
+    static boolean returnsFuture(Site site) {
         return site instanceof Call call
                 && FUTURE_TYPES.contains(Type.getReturnType(call.descriptor()).getClassName());
     }
@@ -114,32 +140,55 @@ final class Catches {
         List<Code> helpers = isReceiver ? List.of() : reach.targets(call);
         Stream<Use> inHelpers =
                 helpers.stream().flatMap(helper -> usesOf(helper, ValueSources.argument(use.argument())));
-        String result = Type.getReturnType(call.descriptor()).getDescriptor();
-        boolean wraps = call.isLater() || LAZY_TYPES.matcher(result).lookingAt();
+        boolean wraps = call.isLater() || isLazy(call);
         return wraps ? Stream.concat(inHelpers, usesOf(call.code(), call.instruction()::equals)) : inHelpers;
     }
 
-    private boolean isCaught(Call call) {
-        return Walk.stream(handlersOf(call, call), instruction -> successors(instruction, call))
-                .anyMatch(Catches::isReturn);
+    private Set<Class<?>> typesLeadingTo(Predicate<AbstractInsnNode> isEnd, Site site) {
+        Set<Class<?>> types = new HashSet<>();
+        for (Call call : callsThatRun(site).toList()) {
+            for (TryCatchBlockNode block : blocksOf(call, call)) {
+                if (Walk.<AbstractInsnNode>stream(Stream.of(block.handler), each -> successors(each, call))
+                        .anyMatch(isEnd)) {
+                    types.add(typeOf(block, call.code(), reach));
+                }
+            }
+        }
+        return types;
+    }
+
+    private boolean throwsAnother(AbstractInsnNode instruction) {
+        Site site = reach.files().siteOf(instruction);
+        return site instanceof Call call
+                ? alwaysThrows(call)
+                : site != null && site.opcode() == Opcodes.ATHROW && !rethrows(site);
+    }
+
+    /** Whether a {@code throw} passes on the exception that a handler has taken. No instruction is the source of that one. */
+    static boolean rethrows(Site thrown) {
+        return thrown.operand(0).insns.isEmpty();
+    }
+
+    private Stream<AbstractInsnNode> handlersOf(Site site, Site origin) {
+        return blocksOf(site, origin).stream().map(block -> block.handler);
     }
 
     /** The handlers that an exception of the origin can reach from the site. The first handler that matches takes it. */
-    private Stream<AbstractInsnNode> handlersOf(Site site, Site origin) {
+    private List<TryCatchBlockNode> blocksOf(Site site, Site origin) {
         Signature unchecked = origin instanceof Call call ? calleeWithoutCheckedExceptions(call) : null;
-        List<AbstractInsnNode> reached = new ArrayList<>();
+        List<TryCatchBlockNode> reached = new ArrayList<>();
         for (TryCatchBlockNode block :
                 site.code().handlersAround(site.instruction()).toList()) {
             if (takesEveryException(block, unchecked != null)) {
-                reached.add(block.handler);
+                reached.add(block);
                 break;
             }
             if (unchecked == null
                     || Classes.loadIfPresent(unchecked.owner(), block.type).noneMatch(Catches::isAlwaysChecked)) {
-                reached.add(block.handler);
+                reached.add(block);
             }
         }
-        return reached.stream();
+        return reached;
     }
 
     private static boolean takesEveryException(TryCatchBlockNode handler, boolean onlyUnchecked) {
@@ -171,13 +220,16 @@ final class Catches {
     private Stream<? extends AbstractInsnNode> successors(AbstractInsnNode instruction, Call origin) {
         Site site = reach.files().siteOf(instruction);
         if (site != null && site.opcode() == Opcodes.ATHROW) {
-            // No instruction is the source of a caught exception.
-            boolean rethrows = site.operand(0).insns.isEmpty();
-            return handlersOf(site, rethrows ? origin : site);
+            return handlersOf(site, rethrows(site) ? origin : site);
         }
         if (site instanceof Call call && alwaysThrows(call)) {
             return handlersOf(call, call);
         }
+        return following(instruction);
+    }
+
+    /** The instructions that can run next if this one does not throw. */
+    static Stream<? extends AbstractInsnNode> following(AbstractInsnNode instruction) {
         if (instruction instanceof JumpInsnNode jump) {
             return jump.getOpcode() == Opcodes.GOTO ? Stream.of(jump.label) : Stream.of(jump.label, jump.getNext());
         }
@@ -200,7 +252,7 @@ final class Catches {
                         .noneMatch(Catches::isReturn);
     }
 
-    private static boolean isReturn(AbstractInsnNode instruction) {
+    static boolean isReturn(AbstractInsnNode instruction) {
         return instruction.getOpcode() >= Opcodes.IRETURN && instruction.getOpcode() <= Opcodes.RETURN;
     }
 }

@@ -212,17 +212,37 @@ enum Cause {
             "reads a private property",
             "callers evaluate a default argument on the bean's proxy, where the property is null or zero.",
             "Use null as the default, and read the property in the function."),
+    CAUGHT_AFTER_WRITE(
+            Kind.ATOMIC,
+            "catches the exception of a command that can fail after a write",
+            "only the outermost command is rolled back. So either it fails although it catches the exception, or half of the inner one stays.",
+            "Let the inner command make all checks before its first write. Otherwise let the exception leave the outer command, also from a"
+                    + " future, or send one command for each item."),
+    CAUGHT_ON_THIS(
+            Kind.ATOMIC,
+            "catches unexpected exceptions of a command that it calls on 'this'",
+            "such a call passes no proxy, so raftify cannot see the exception, and half of the inner command stays.",
+            "Catch only an exception class of your own, which the inner command throws before its first write."),
     NESTED_ATOMIC(
             Kind.ATOMIC,
-            "calls an atomic command inside one that is not atomic",
-            "only the outer command can be rolled back, so the inner one keeps its changes if it throws.",
-            "Declare the outer command with atomic = true."),
-    CAUGHT_ATOMIC(
+            "calls an atomic command inside one with atomic = false",
+            "only the outermost command is rolled back, so the inner one keeps its changes if it throws.",
+            "Remove atomic = false from the outer command, or let the inner one make all checks before its first write."),
+    NESTED_KEEPING(
             Kind.ATOMIC,
-            "calls an atomic command inside one that catches its exception",
-            "a rollback happens only if the exception leaves the outer command, so the inner one keeps its changes.",
-            "Let the exception leave an atomic outer command, also from a future. To skip bad items, first check each item in a method that writes"
-                    + " nothing, or send one command for each item."),
+            "calls a command with atomic = false inside an atomic one",
+            "an exception of the outer command also undoes the changes that the inner one is meant to keep.",
+            "Send the inner command on its own, or give both commands the same value of atomic."),
+    COLLECTION_IDENTITY(
+            Kind.IDENTITY,
+            "compares two collections of the state by identity",
+            "a generated subclass can stand in for a collection during a command, so members can get different answers.",
+            "Use equals, or compare the keys or ids of the objects that hold the collections."),
+    COLLECTION_CLASS(
+            Kind.IDENTITY,
+            "asks a collection of the state for its class",
+            "a generated subclass can stand in for a collection during a command, so members can get different answers.",
+            "Use instanceof, or 'is' in Kotlin."),
     LEAK(
             Kind.LOCAL_CHANGE,
             "hands out 'this'",

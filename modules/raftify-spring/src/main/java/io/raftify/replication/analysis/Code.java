@@ -129,6 +129,10 @@ final class Code {
                         && index < method.instructions.indexOf(block.end));
     }
 
+    boolean hasHandlers() {
+        return !method.tryCatchBlocks.isEmpty();
+    }
+
     /** The objects that the method returns. */
     Stream<SourceValue> results() {
         return sites.stream().filter(site -> site.opcode() == Opcodes.ARETURN).map(site -> site.operand(0));
@@ -144,9 +148,12 @@ final class Code {
     }
 
     boolean isReviewed(Deterministic.Kind kind) {
-        return reviews()
-                .anyMatch(kinds ->
-                        kinds.isEmpty() || kinds.stream().anyMatch(each -> ((String[]) each)[1].equals(kind.name())));
+        return isReviewed() || isReviewedByName(kind);
+    }
+
+    /** Whether {@link Deterministic#ignore()} lists the kind. */
+    boolean isReviewedByName(Deterministic.Kind kind) {
+        return reviews().flatMap(List::stream).anyMatch(each -> ((String[]) each)[1].equals(kind.name()));
     }
 
     /** The kinds that each {@link Deterministic} with a reason names. ASM gives an enum constant as its type and its name. */

@@ -11,6 +11,7 @@ import io.raftify.replication.analysis.CallGraph.Instance;
 import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.bytecode.Walk;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the calls of one command, for the rules about atomicity. It skips the methods that suppress those findings. */
+/** Follows the calls of one command, for the rules about atomicity. */
 @NullMarked
 final class CommandPaths {
 
@@ -26,13 +27,15 @@ final class CommandPaths {
      * A node that the outer command reaches.
      *
      * @param receiver the known type of {@code this}, which distinguishes beans that inherit the same method
-     * @param caught whether a catch lies between the outer command and the node
+     * @param caught the types that the catches between the outer command and the node take
+     * @param excused whether a method on the way names {@code Kind.ATOMIC} in {@code @Deterministic}
      * @param from the last instruction on the way that is in the source code; null for the outer command itself
      */
     record Step(
             Node node,
             Class<?> receiver,
-            boolean caught,
+            Set<Class<?>> caught,
+            boolean excused,
             @Nullable Site from) {}
 
     private final Reach reach;
@@ -51,11 +54,25 @@ final class CommandPaths {
         return reach.bodies(command).filter(body -> body.owner().isAssignableFrom(command.owner()));
     }
 
-    /** What the command reaches, without going beyond a step that is an end. */
+    /** What the command reaches, without going beyond a step that is an end. It skips the methods that suppress findings on atomicity. */
     Set<Step> from(Signature command, Predicate<Step> isEnd) {
+        return walk(command, step -> isEnd.test(step) || isReviewed(step));
+    }
+
+    /** All that the command reaches, also through the methods that suppress findings. */
+    Set<Step> allFrom(Signature command) {
+        return walk(command, step -> false);
+    }
+
+    private boolean isReviewed(Step step) {
+        Node method = step.node() instanceof CallGraph.Callback callback ? callback.creator() : step.node();
+        return method instanceof Body body && reach.code(body).isReviewed(Deterministic.Kind.ATOMIC);
+    }
+
+    private Set<Step> walk(Signature command, Predicate<Step> isEnd) {
         List<Step> roots = bodiesOf(command, reach)
                 .filter(relevant::contains)
-                .map(body -> new Step(body, command.owner(), false, null))
+                .map(body -> new Step(body, command.owner(), Set.of(), false, null))
                 .toList();
         return Walk.<Step>from(roots, step -> isEnd.test(step) ? Stream.empty() : next(step));
     }
@@ -68,18 +85,28 @@ final class CommandPaths {
         }
         return successors.stream()
                 .filter(node -> !(node instanceof Body body) || mayRunOn(body, step.receiver()))
-                .map(node -> new Step(node, step.receiver(), step.caught(), step.from()));
+                .map(node -> new Step(node, step.receiver(), step.caught(), step.excused(), step.from()));
     }
 
     /** One step for each instruction of the current method that leads to the node. */
     private Stream<Step> stepsTo(Node node, Step current) {
         return reach.sitesOf(current.node()).stream()
-                .filter(site -> leadsTo(site, node) && !site.code().isReviewed(Deterministic.Kind.ATOMIC))
+                .filter(site -> leadsTo(site, node))
                 .map(site -> new Step(
                         node,
-                        receiverOf(node, site, current),
-                        current.caught() || catches.surround(site),
+                        receiverOf(node, site, current.receiver()),
+                        caughtAt(site, current.caught()),
+                        current.excused() || site.code().isReviewedByName(Deterministic.Kind.ATOMIC),
                         isForwarder(site.code()) ? current.from() : site));
+    }
+
+    private Set<Class<?>> caughtAt(Site site, Set<Class<?>> byCallers) {
+        Set<Class<?>> caught = new HashSet<>(byCallers);
+        caught.addAll(catches.around(site));
+        if (!byCallers.isEmpty()) {
+            caught.addAll(catches.replacedAround(site));
+        }
+        return caught;
     }
 
     private boolean leadsTo(Site site, Node node) {
@@ -104,16 +131,17 @@ final class CommandPaths {
                 && created.desc.equals(Type.getInternalName(type));
     }
 
-    private static Class<?> receiverOf(Node node, Site site, Step current) {
+    /** @param current the known type of {@code this} at the site */
+    static Class<?> receiverOf(Node node, Site site, Class<?> current) {
         if (node instanceof Signature called && site instanceof Call call) {
             boolean knowsMore =
-                    call.code().isThis(call.receiver()) && called.owner().isAssignableFrom(current.receiver());
-            return knowsMore ? current.receiver() : called.owner();
+                    call.code().isThis(call.receiver()) && called.owner().isAssignableFrom(current);
+            return knowsMore ? current : called.owner();
         }
         return Object.class;
     }
 
-    private static boolean mayRunOn(Body body, Class<?> receiver) {
+    static boolean mayRunOn(Body body, Class<?> receiver) {
         return receiver.isInterface()
                 || body.owner().isInterface()
                 || body.owner().isAssignableFrom(receiver)

@@ -1,109 +1,154 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.annotation.Deterministic;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.replication.analysis.Application.Atomicity;
 import io.raftify.replication.analysis.CallGraph.Node;
-import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.CommandPaths.Step;
-import java.util.ArrayList;
+import io.raftify.replication.analysis.Summary.Failure;
+import io.raftify.replication.analysis.Summary.Lines;
+import io.raftify.replication.analysis.Summary.Written;
+import io.raftify.replication.bytecode.Classes;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
 /**
- * Gives advice if a command calls an atomic command whose changes would survive its exception. Only the outermost command is rolled
- * back, so that command must be atomic, and the exception must leave it.
+ * Gives advice if a command calls another one, and the outcome would not be what the inner one declares. Only the outermost command is
+ * rolled back, and then as a whole.
  */
 @NullMarked
 final class NestedAtomicRule {
 
-    private static final Logger log = LoggerFactory.getLogger(NestedAtomicRule.class);
+    /** The causes, from the one that is reported first if a pair of commands has several. */
+    private static final List<Cause> PRECEDENCE =
+            List.of(Cause.CAUGHT_AFTER_WRITE, Cause.CAUGHT_ON_THIS, Cause.NESTED_ATOMIC, Cause.NESTED_KEEPING);
 
-    private record Command(Signature entry, Atomicity atomicity) {
+    /** @param reason what the inner command can do, with its lines */
+    private record Advice(Cause cause, Site call, String reason) {}
 
-        Class<?> bean() {
-            return entry.owner();
-        }
-
-        String describe() {
-            return bean().getSimpleName() + "." + entry.name() + Code.parameters(entry.descriptor());
-        }
-    }
-
-    private final Findings findings;
-    private final MultiValueMap<Node, Command> atomicByBody = new LinkedMultiValueMap<>();
+    private final Reach reach;
+    private final Summaries summaries;
+    private final MultiValueMap<Node, Command> byBody = new LinkedMultiValueMap<>();
+    private final Map<Command, Summary> nested = new HashMap<>();
     private final CommandPaths paths;
 
-    private NestedAtomicRule(Reach reach, List<Command> commands, Findings findings) {
-        this.findings = findings;
+    NestedAtomicRule(Reach reach, List<Command> commands, Summaries summaries) {
+        this.reach = reach;
+        this.summaries = summaries;
         for (Command command : commands) {
-            if (command.atomicity() == Atomicity.DECLARED) {
-                CommandPaths.bodiesOf(command.entry(), reach).forEach(body -> atomicByBody.add(body, command));
-            }
+            CommandPaths.bodiesOf(command.entry(), reach).forEach(body -> byBody.add(body, command));
         }
-        this.paths = new CommandPaths(reach, reach.leadingToNodes(atomicByBody.keySet()));
+        this.paths = new CommandPaths(reach, reach.leadingToNodes(byBody.keySet()));
     }
 
-    /** Returns one finding for each pair of commands. A failure is only logged, so that it cannot affect the start or the build's id. */
-    static List<Finding> check(Reach reach) {
-        List<Finding> found = new ArrayList<>();
-        try {
-            List<Application.Bean> beans = reach.application().replicatedBeans();
-            if (beans.stream().anyMatch(bean -> bean.atomicity().containsValue(Atomicity.DECLARED))) {
-                List<Command> commands = beans.stream()
-                        .flatMap(NestedAtomicRule::commandsOf)
-                        .distinct()
-                        .toList();
-                commands.forEach(new NestedAtomicRule(reach, commands, new Findings(reach, found))::checkCallsOf);
-            }
-        } catch (RuntimeException | LinkageError failure) {
-            log.warn(
-                    "The calls of atomic commands were not checked, because their code could not be analyzed. Make sure that each"
-                            + " command which calls one is atomic too, and does not catch its exception.",
-                    failure);
-        }
-        return found;
-    }
-
-    private static Stream<Command> commandsOf(Application.Bean bean) {
-        return bean.atomicity().entrySet().stream()
-                .map(each -> new Command(CallGraph.signatureOf(bean.type(), each.getKey()), each.getValue()))
-                .sorted(Comparator.comparing(Command::describe));
-    }
-
-    private void checkCallsOf(Command outer) {
-        Map<Command, Site> caught = new LinkedHashMap<>();
-        Map<Command, Site> uncaught = new LinkedHashMap<>();
+    /** Adds at most one finding for each command that the outer one calls. */
+    void check(Command outer, Findings findings) {
+        Map<Command, Advice> found = new LinkedHashMap<>();
+        BinaryOperator<Advice> first = BinaryOperator.minBy(Comparator.comparing(each -> PRECEDENCE.indexOf(each.cause())));
         // The search ends at an inner command, which has its own check.
-        for (Step step :
-                paths.from(outer.entry(), each -> !atomicCommandsAt(each).isEmpty())) {
-            for (Command inner : atomicCommandsAt(step)) {
-                (step.caught() ? caught : uncaught).putIfAbsent(inner, step.from());
+        for (Step step : paths.from(outer.entry(), each -> !commandsAt(each).isEmpty())) {
+            for (Command inner : commandsAt(step)) {
+                if (step.from() != null && !isReviewed(inner)) {
+                    adviceFor(outer, inner, step.from(), step.caught())
+                            .ifPresent(advice -> found.merge(inner, advice, first));
+                }
             }
         }
-        caught.forEach((inner, site) -> advise(Cause.CAUGHT_ATOMIC, site, outer, inner));
-        if (outer.atomicity() != Atomicity.DECLARED) {
-            // It would not help to make a command atomic that also catches.
-            uncaught.keySet().removeAll(caught.keySet());
-            uncaught.forEach((inner, site) -> advise(Cause.NESTED_ATOMIC, site, outer, inner));
+        found.forEach((inner, advice) -> findings.advise(
+                advice.cause(),
+                advice.call(),
+                outer.entry(),
+                inner.describe() + " inside " + outer.describe() + "; " + advice.reason()));
+    }
+
+    /** The commands that the outer one reaches through a method that names {@code Kind.ATOMIC}, and catches in no other place. */
+    Set<Command> excusedIn(Command outer) {
+        Set<Command> excused = new HashSet<>();
+        Set<Command> caught = new HashSet<>();
+        for (Step step : paths.allFrom(outer.entry())) {
+            if (step.excused()) {
+                excused.addAll(commandsAt(step));
+            } else if (!step.caught().isEmpty()) {
+                caught.addAll(commandsAt(step));
+            }
         }
+        excused.removeAll(caught);
+        return excused;
     }
 
-    private void advise(Cause cause, Site site, Command outer, Command inner) {
-        findings.advise(cause, site, outer.entry(), inner.describe() + " inside " + outer.describe());
+    Summary summaryOf(Command inner) {
+        return nested.computeIfAbsent(inner, unused -> summaries.ofNested(inner.entry()));
     }
 
-    private List<Command> atomicCommandsAt(Step step) {
+    private boolean isReviewed(Command inner) {
+        return CommandPaths.bodiesOf(inner.entry(), reach)
+                .anyMatch(body -> reach.code(body).isReviewed(Deterministic.Kind.ATOMIC));
+    }
+
+    private Optional<Advice> adviceFor(Command outer, Command inner, Site call, Set<Class<?>> caught) {
+        Summary summary = summaryOf(inner);
+        Optional<String> half = summary.failureAfterWrite().map(Lines::describe);
+        if (half.isPresent() && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, caught))) {
+            return half.map(reason -> new Advice(Cause.CAUGHT_AFTER_WRITE, call, reason));
+        }
+        Optional<Lines> accident = summary.find(ending ->
+                ending.written() == Written.STATE && ending.failure() != null && isTaken(ending.failure(), caught));
+        if (accident.isPresent() && isOnThis(call, inner)) {
+            return accident.map(lines -> new Advice(
+                    Cause.CAUGHT_ON_THIS,
+                    call,
+                    "it can write at " + Lines.placeOf(lines.write()) + " and then throw at "
+                            + Lines.placeOf(lines.failure())));
+        }
+        boolean outerKeeps = outer.atomicity() == Atomicity.KEEPS;
+        if (outerKeeps == (inner.atomicity() == Atomicity.KEEPS)) {
+            return Optional.empty();
+        }
+        return outerKeeps
+                ? half.map(reason -> new Advice(Cause.NESTED_ATOMIC, call, reason))
+                : summary.write()
+                        .map(lines -> new Advice(
+                                Cause.NESTED_KEEPING, call, "it can write at " + Lines.placeOf(lines.write())));
+    }
+
+    /** A future wraps its failure when it is joined. */
+    private boolean isTaken(Failure failure, Set<Class<?>> caught) {
+        return caught.stream()
+                .anyMatch(taken -> Failures.mayBeTaken(failure, taken, reach)
+                        || taken.getPackageName().equals("java.util.concurrent"));
+    }
+
+    /** A proxy comes from a field or a lookup. A lambda or an inner class has {@code this} as an argument or in a generated field. */
+    private boolean isOnThis(Site site, Command inner) {
+        String caller = site.code().owner().name + "$";
+        boolean inBean = Classes.withSupertypes(inner.bean())
+                .anyMatch(type -> caller.startsWith(Type.getInternalName(type) + "$"));
+        return inBean
+                && site instanceof Call call
+                && !call.arguments().isEmpty()
+                && reach.sources(call.arguments().get(0))
+                        .allMatch(source -> source.instruction() instanceof VarInsnNode
+                                || (source.instruction() instanceof FieldInsnNode field
+                                        && field.name.startsWith("this$")));
+    }
+
+    private List<Command> commandsAt(Step step) {
         if (step.from() == null) {
             return List.of();
         }
-        return atomicByBody.getOrDefault(step.node(), List.of()).stream()
+        return byBody.getOrDefault(step.node(), List.of()).stream()
                 .filter(command -> step.receiver().isAssignableFrom(command.bean()))
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Trace.Step;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,18 +44,31 @@ final class Ownership {
     private static final Pattern ADDS = Pattern.compile(CONTAINER + "(<init>|add|put|offer|push)");
     private static final Pattern PASSES_NO_ELEMENT = Pattern.compile("\\S+ (reduce|collect|computeIfAbsent)\\(");
 
+    /** The lookups in containers that are not the JDK's. Only a trace that stays in its method follows them. */
+    private static final Pattern GETS_PART = Pattern.compile(
+            "io/raftify/replication/StoredIndex |(com/google/common/collect/|org/apache/commons/collections4/|it/unimi/"
+                    + "|org/eclipse/collections/|org/springframework/util/\\w*Map|org/json/|\\S+/jackson/databind/)\\S* "
+                    + "(get|find|row|column|values|entries|asMap|inverse|path|with)"
+                    + "|kotlin/collections/\\w+ (find|elementAt|(max|min)\\w*)\\(");
+
     private final Reach reach;
     private final Predicate<Field> isRoot;
     private final Trace trace;
     private final Set<Field> roots = new LinkedHashSet<>();
+    private final List<Step> arguments = new ArrayList<>();
     private boolean captured;
     private boolean indirect;
 
     /** @param isRoot the fields at which to stop, besides static ones */
     Ownership(Reach reach, SourceValue object, Predicate<Field> isRoot) {
+        this(reach, new Trace(reach, object), isRoot);
+    }
+
+    /** @param trace has not begun */
+    Ownership(Reach reach, Trace trace, Predicate<Field> isRoot) {
         this.reach = reach;
         this.isRoot = isRoot;
-        this.trace = new Trace(reach, object);
+        this.trace = trace;
         for (Step step = trace.next(); step != null; step = trace.next()) {
             follow(step);
         }
@@ -62,6 +76,21 @@ final class Ownership {
 
     Set<Field> roots() {
         return roots;
+    }
+
+    /** The arguments that the object may be a part of, if the trace stays in its method. */
+    List<Step> arguments() {
+        return arguments;
+    }
+
+    /** Whether a library passes the elements of the call's first argument to a callback. */
+    static boolean passesElements(Call call) {
+        return !call.arguments().isEmpty() && !call.is(PASSES_NO_ELEMENT);
+    }
+
+    /** The path from a container, given the path from one of its elements. */
+    static List<String> fromContainer(List<String> path) {
+        return within(ELEMENT, path);
     }
 
     /** Whether the object may be one that a lambda captured when its bean was created. */
@@ -86,6 +115,9 @@ final class Ownership {
         } else if (site.opcode() == Opcodes.AALOAD) {
             trace.add(site.operand(1), within(ELEMENT, step.path()), step.calls());
         } else if (site.instruction() instanceof VarInsnNode argument) {
+            if (trace.staysInMethod() && step.calls().isEmpty()) {
+                arguments.add(step);
+            }
             for (Call call : trace.callsOf(step)) {
                 if (call.isLater()
                         && call.arguments().get(argument.var).insns.isEmpty()
@@ -132,6 +164,8 @@ final class Ownership {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
             indirect |= call.owner().startsWith("org/springframework/");
+            trace.add(first, within(ELEMENT, path), step.calls());
+        } else if (trace.staysInMethod() && call.is(GETS_PART)) {
             trace.add(first, within(ELEMENT, path), step.calls());
         } else if (isFollowedCast(call)) {
             indirect = true;

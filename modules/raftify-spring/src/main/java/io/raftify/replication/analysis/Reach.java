@@ -12,6 +12,7 @@ import io.raftify.replication.analysis.CallGraph.Instance;
 import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.bytecode.ApplicationCode;
+import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.Instructions;
 import io.raftify.replication.bytecode.Walk;
 import java.lang.reflect.Field;
@@ -51,6 +52,7 @@ final class Reach {
     private final MultiValueMap<Code, Call> callers = new LinkedMultiValueMap<>();
     private final MultiValueMap<Field, Site> writes = new LinkedMultiValueMap<>();
     private final Map<Field, List<Site>> assignments = new HashMap<>();
+    private final Map<ClassNode, Class<?>> owners = new HashMap<>();
 
     /** The nodes that run without passing a {@code @Deterministic} method that suppresses all findings. */
     private final Set<Node> unreviewed;
@@ -145,8 +147,17 @@ final class Reach {
         return node instanceof Body body ? code(body).sites() : List.of();
     }
 
+    /** The class with this internal name, as the method sees it. Empty if it is missing. */
+    Optional<Class<?>> load(Code user, String name) {
+        return Stream.ofNullable(owners.get(user.owner()))
+                .flatMap(owner -> Classes.loadIfPresent(owner, name))
+                .findFirst();
+    }
+
     Code code(Body body) {
-        return files().code(files().of(body.owner()), body.method());
+        ClassNode file = files().of(body.owner());
+        owners.putIfAbsent(file, body.owner());
+        return files().code(file, body.method());
     }
 
     /** The methods of its own class that a method calls, and the static initializer if it reads a constant. They need not be reachable. */
@@ -239,6 +250,11 @@ final class Reach {
     /** Whether the field outlives a call, because it is static or belongs to an existing object such as a bean. */
     boolean isLongLived(Field field) {
         return Modifier.isStatic(field.getModifiers()) || objects.hasObjectsOf(field.getDeclaringClass());
+    }
+
+    /** Whether the field is replicated, or holds the same object as a replicated field. */
+    boolean isState(Field field) {
+        return state().contains(field) || objects.valuesOf(field).stream().anyMatch(state()::holds);
     }
 
     boolean holdsOnly(Field field, Predicate<Object> accepted) {

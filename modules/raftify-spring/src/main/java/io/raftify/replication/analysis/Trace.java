@@ -39,6 +39,7 @@ final class Trace {
     private final Predicate<Site> ends;
     private final Set<Step> seen = new HashSet<>();
     private final Deque<Step> pending = new ArrayDeque<>();
+    private boolean staysInMethod;
 
     Trace(Reach reach, SourceValue value) {
         this(reach, value, site -> false);
@@ -49,6 +50,18 @@ final class Trace {
         this.reach = reach;
         this.ends = ends;
         add(value, List.of(), List.of());
+    }
+
+    /** A trace that ends at the arguments of the value's own method. It still enters the methods that this one calls. */
+    static Trace inMethod(Reach reach, SourceValue value, List<String> path) {
+        Trace trace = new Trace(reach, new SourceValue(1));
+        trace.staysInMethod = true;
+        trace.add(value, path, List.of());
+        return trace;
+    }
+
+    boolean staysInMethod() {
+        return staysInMethod;
     }
 
     /** The fields that a value may come from, also through the first argument of the accepted calls. */
@@ -107,9 +120,10 @@ final class Trace {
 
     /** The calls that may have passed the argument at this step. */
     List<Call> callsOf(Step argument) {
-        return argument.calls().isEmpty()
-                ? reach.callers(argument.site().code())
-                : argument.calls().subList(0, 1);
+        if (!argument.calls().isEmpty()) {
+            return argument.calls().subList(0, 1);
+        }
+        return staysInMethod ? List.of() : reach.callers(argument.site().code());
     }
 
     static <T> List<T> prepend(T first, List<T> rest) {

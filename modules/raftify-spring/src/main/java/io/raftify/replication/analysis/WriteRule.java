@@ -125,11 +125,7 @@ record WriteRule(Reach reach, Findings findings) {
     private @Nullable Write writeAt(Site site) {
         Field field = reach.field(site);
         if (field != null && site.isAssignment()) {
-            if (field.isAnnotationPresent(Derived.class)
-                    || field.isSynthetic()
-                    || (site.opcode() == Opcodes.PUTFIELD
-                            && site.code().name().equals("<init>")
-                            && site.code().isThis(site.receiver()))) {
+            if (isNoChange(site, field)) {
                 return null;
             }
             return site.opcode() == Opcodes.PUTSTATIC
@@ -150,10 +146,29 @@ record WriteRule(Reach reach, Findings findings) {
         if (!(site instanceof Call call)) {
             return null;
         }
-        boolean ofCollection = (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
-        return ofCollection || (!call.isStatic() && call.is(CHANGES_LIBRARY_OBJECT)) || call.is(CHANGES_ARGUMENT)
-                ? into(call.arguments().get(0), "by " + call.name() + "()", ofCollection && !call.isLater())
+        return changesFirstArgument(call)
+                ? into(call.arguments().get(0), "by " + call.name() + "()", changesCollection(call) && !call.isLater())
                 : null;
+    }
+
+    /** Whether the assignment only initializes an object, or sets a field that holds no data. */
+    static boolean isNoChange(Site assignment, Field field) {
+        return field.isAnnotationPresent(Derived.class)
+                || field.isSynthetic()
+                || (assignment.opcode() == Opcodes.PUTFIELD
+                        && assignment.code().name().equals("<init>")
+                        && assignment.code().isThis(assignment.receiver()));
+    }
+
+    /** Whether the call is a known mutator of a library. The receiver counts as the first argument. */
+    static boolean changesFirstArgument(Call call) {
+        return changesCollection(call)
+                || (!call.isStatic() && call.is(CHANGES_LIBRARY_OBJECT))
+                || call.is(CHANGES_ARGUMENT);
+    }
+
+    private static boolean changesCollection(Call call) {
+        return (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
     }
 
     private Write into(SourceValue object, String how, boolean direct) {
@@ -166,8 +181,7 @@ record WriteRule(Reach reach, Findings findings) {
     }
 
     private boolean isState(Field field) {
-        return reach.state().contains(field)
-                || reach.objects().valuesOf(field).stream().anyMatch(reach.state()::holds);
+        return reach.isState(field);
     }
 
     static String nameOf(Field field) {

@@ -1,0 +1,166 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.TypeInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.CallGraph.Access;
+import io.raftify.replication.analysis.CallGraph.Body;
+import io.raftify.replication.analysis.CallGraph.Instance;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the lambdas, method references and anonymous objects that a value can be, or that it can run as a stream does. */
+@NullMarked
+record Callbacks(Reach reach) {
+
+    /** A callback that was passed on through more lambdas than this is no longer followed. It bounds the work for a recursion. */
+    private static final int MAX_NESTING = 5;
+
+    /**
+     * A method with what its caller knows about the arguments.
+     *
+     * @param receiver the known type of {@code this}
+     * @param callbacks by the position of the argument
+     */
+    record Invocation(Code method, Class<?> receiver, Map<Integer, Set<Callback>> callbacks) {
+
+        int nesting() {
+            return callbacks.values().stream()
+                    .flatMap(Set::stream)
+                    .mapToInt(callback -> callback.creator().nesting() + 1)
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    /** @param stage the call that has added the callback to a stream; null if it is in none */
+    record Callback(
+            Site creation, Invocation creator, @Nullable Call stage) {}
+
+    static boolean isLambda(Site site) {
+        return site.instruction() instanceof InvokeDynamicInsnNode dynamic
+                && dynamic.bsm.getOwner().equals("java/lang/invoke/LambdaMetafactory");
+    }
+
+    /** The callbacks among the arguments of a call, by their position. */
+    Map<Integer, Set<Callback>> passedBy(Call call, Invocation caller) {
+        Map<Integer, Set<Callback>> passed = new HashMap<>();
+        for (int i = 0; i < call.arguments().size(); i++) {
+            Set<Callback> callbacks = in(call.arguments().get(i), caller);
+            callbacks.removeIf(callback -> callback.creator().nesting() >= MAX_NESTING);
+            if (!callbacks.isEmpty()) {
+                passed.put(i, callbacks);
+            }
+        }
+        return passed;
+    }
+
+    Set<Callback> in(SourceValue value, Invocation current) {
+        Set<Callback> found = new LinkedHashSet<>();
+        collect(value, current, null, new HashSet<>(), found);
+        return found;
+    }
+
+    /** The callbacks whose own method the call runs, as {@code action.run()} does. */
+    List<Callback> invokedBy(Call call, Invocation current) {
+        if (!call.isVirtual()) {
+            return List.of();
+        }
+        Set<Callback> candidates = in(call.receiver(), current);
+        // The receiver may be an element of a field, such as a map of handlers.
+        reach.sources(call.receiver())
+                .filter(source -> source instanceof Call lookup && lookup.owner().startsWith("java/util/"))
+                .flatMap(lookup -> reach.fields(reach.sources(lookup.receiver())))
+                .flatMap(this::heldBy)
+                .forEach(candidates::add);
+        return candidates.stream()
+                .filter(callback -> callback.stage() == null && implementsCall(callback, call))
+                .toList();
+    }
+
+    /** The methods of an anonymous object that a call runs, or else those that a library can run. */
+    Stream<Body> methodsOf(Callback object, @Nullable Call call) {
+        Class<?> type = anonymousClassOf(object.creation());
+        if (type == null) {
+            return Stream.empty();
+        }
+        return call != null
+                ? reach.bodies(call).stream().filter(body -> body.owner() == type)
+                : reach.successors(new Instance(type))
+                        .filter(Body.class::isInstance)
+                        .map(Body.class::cast);
+    }
+
+    private boolean implementsCall(Callback callback, Call call) {
+        return callback.creation().instruction() instanceof InvokeDynamicInsnNode lambda
+                ? lambda.name.equals(call.name())
+                : methodsOf(callback, call).findAny().isPresent();
+    }
+
+    private void collect(
+            SourceValue value, Invocation current, @Nullable Call stage, Set<Call> stages, Set<Callback> found) {
+        for (Site source : reach.sources(value).toList()) {
+            Field field = reach.field(source);
+            if (isLambda(source) || anonymousClassOf(source) != null) {
+                found.add(new Callback(source, current, stage));
+            } else if (source.instruction() instanceof VarInsnNode argument) {
+                current.callbacks().getOrDefault(argument.var, Set.of()).stream()
+                        .map(passed -> inStage(passed, stage))
+                        .forEach(found::add);
+            } else if (field != null && !isContainer(field.getType())) {
+                heldBy(field).map(held -> inStage(held, stage)).forEach(found::add);
+            } else if (source instanceof Call call
+                    && Catches.isLazy(call)
+                    && reach.bodies(call).isEmpty()
+                    && stages.add(call)) {
+                call.arguments().forEach(operand -> collect(operand, current, call, stages, found));
+            }
+        }
+    }
+
+    private static Callback inStage(Callback callback, @Nullable Call stage) {
+        return callback.stage() == null ? new Callback(callback.creation(), callback.creator(), stage) : callback;
+    }
+
+    private static boolean isContainer(Class<?> type) {
+        return Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    }
+
+    private Stream<Callback> heldBy(Field field) {
+        return reach.successors(new Access(field, false))
+                .filter(CallGraph.Callback.class::isInstance)
+                .flatMap(node -> reach.sitesOf(node).stream())
+                .filter(Callbacks::isLambda)
+                .map(lambda -> new Callback(lambda, new Invocation(lambda.code(), Object.class, Map.of()), null));
+    }
+
+    /** Kotlin keeps a function reference that captures nothing in a static field. */
+    private @Nullable Class<?> anonymousClassOf(Site source) {
+        String name = "";
+        if (source.opcode() == Opcodes.NEW && source.instruction() instanceof TypeInsnNode created) {
+            name = created.desc;
+        } else if (source.opcode() == Opcodes.GETSTATIC && source.instruction() instanceof FieldInsnNode field) {
+            name = Type.getType(field.desc).getInternalName().equals(field.owner) ? field.owner : "";
+        }
+        if (!name.contains("$")) {
+            return null;
+        }
+        return reach.load(source.code(), name)
+                .filter(type -> reach.applicationCode().contains(type) && !isContainer(type))
+                .filter(type -> reach.files().of(type).outerClass != null && !type.isLocalClass())
+                .filter(type -> !KotlinCode.isContinuation(reach.files().of(type)))
+                .orElse(null);
+    }
+}
