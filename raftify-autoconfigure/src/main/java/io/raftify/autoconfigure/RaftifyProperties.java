@@ -67,9 +67,8 @@ record RaftifyProperties(
      * @param maxPending Commands in flight beyond which new ones are refused as overload.
      * @param maxPendingBytes Bytes of commands in flight beyond which new ones are refused as overload.
      * @param maxSize Largest encoded command.
-     * @param atomic Whether every command that this member proposes is rolled back if it throws. Heap state that the
-     *     command may change is then copied before it runs; stored maps are not copied. By default, only commands that are
-     *     declared atomic are rolled back.
+     * @param atomic Whether commands that do not state 'atomic' are rolled back below format level 5 too. Heap state that a
+     *     command may change is then copied before it runs. The value 'false' fails the start.
      * @param sendTransientFields Whether an argument that is sent as an object graph, such as one with an EnumSet, keeps the values
      *     of its transient fields. They are then stored in the log. Set it on members and clients.
      * @param takeTurns Whether the senders take turns under overload while this member leads. With 'false', commands keep the order

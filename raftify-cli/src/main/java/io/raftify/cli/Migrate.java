@@ -82,7 +82,7 @@ final class Migrate implements Runnable {
         if (legacy && !customStateMachine) {
             raftify.err()
                     .println(
-                            "Commands that throw are no longer rolled back by default. To keep the rollback, set raftify.proposal.atomic=true on every member.");
+                            "Below format level 5, commands that throw are not rolled back by default. To keep the rollback, set raftify.proposal.atomic=true on every member.");
         }
         raftify.print(new JsonMapper().valueToTree(result), () -> {
             raftify.out()

@@ -30,7 +30,12 @@ public enum RemovedProperty {
             "raftify.proposal.give-up-after",
             "0+[a-z]{0,2}|PT?0+[DHMS]",
             "Members do not give up commands. They log a command that runs longer than raftify.proposal.timeout.",
-            "Remove the property. If a command never returns, deploy a version in which it does, and restart the members.");
+            "Remove the property. If a command never returns, deploy a version in which it does, and restart the members."),
+    ATOMIC(
+            "raftify.proposal.atomic",
+            "true|on|yes|1",
+            "From format level 5 on, an exception undoes the changes of a command by default.",
+            "Remove the property. Declare atomic = false on each command and timer that must keep its changes after an exception.");
 
     private static final Pattern DASH = Pattern.compile("-(.)");
 

@@ -102,7 +102,7 @@ class LockTable {
         this.listener = listener;
     }
 
-    @ReplicatedCommand("raftify.locks.apply")
+    @ReplicatedCommand(value = "raftify.locks.apply", atomic = false)
     public Reply apply(Change change, @Nullable CommandContext context) {
         Objects.requireNonNull(context);
         List<Long> statuses = new ArrayList<>();

@@ -115,7 +115,7 @@ class ValueTable {
         this.formatLevel = formatLevel;
     }
 
-    @ReplicatedCommand("raftify.values.apply")
+    @ReplicatedCommand(value = "raftify.values.apply", atomic = false)
     public Result apply(Write write, @Nullable CommandContext context) {
         long now = Objects.requireNonNull(context).time().toEpochMilli();
         String client = write.client();

@@ -17,8 +17,8 @@ import java.lang.annotation.Target;
  *   <li>An overloaded leader never refuses its commands as too late. They wait for their turn, and run even if their callers have left.
  * </ul>
  *
- * <p>Remote clients cannot call the bean. The application's atomic commands do not copy it, and
- * {@code raftify.proposal.atomic} does not apply to it. If a command's behavior depends on the format level, read
+ * <p>Remote clients cannot call the bean. Its commands are {@linkplain ReplicatedCommand#atomic() atomic} by default like any others,
+ * but {@code raftify.proposal.atomic} does not apply to them. If a command's behavior depends on the format level, read
  * {@code ReplicatedStateMachine.formatLevel()}, because a replay in a test has no {@code RaftNode}.
  */
 @Target(ElementType.TYPE)

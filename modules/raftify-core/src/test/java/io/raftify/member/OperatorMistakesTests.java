@@ -208,7 +208,7 @@ class OperatorMistakesTests {
         try (LoggedWarnings identity = new LoggedWarnings(DiskIdentity.class);
                 LoggedWarnings transport = new LoggedWarnings(GrpcMemberTransport.class);
                 TestCluster cluster =
-                        TestCluster.of(1, directory).withHighestLevel(5).startAll()) {
+                        TestCluster.of(1, directory).startAll()) {
             cluster.leader().write("first");
             cluster.leader().node.upgradeFormat(DEADLINE).join();
             cluster.list("n2");

@@ -52,7 +52,7 @@ public final class SingleMemberNode extends LoneNode {
     private final Map<String, byte[]> announced = new ConcurrentHashMap<>();
     private final List<RaftNodeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<Map.Entry<String, Supplier<@Nullable String>>> warnings = new CopyOnWriteArrayList<>();
-    private volatile int formatLevel = FormatLevel.LOWEST;
+    private volatile int formatLevel = FormatLevel.HIGHEST;
     private volatile boolean running;
     private volatile long applied;
     private volatile @Nullable String failure;

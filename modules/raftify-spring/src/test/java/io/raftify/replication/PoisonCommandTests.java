@@ -135,6 +135,7 @@ class PoisonCommandTests {
                                     .setCodec(CborCommandCodec.ID)
                                     .setPayload(ByteString.copyFrom(new byte[] {(byte) 0x80}))
                                     .build(),
+                            1,
                             false);
 
             assertThatExceptionOfType(MemberBreakdownError.class)

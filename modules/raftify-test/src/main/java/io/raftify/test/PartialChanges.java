@@ -48,7 +48,7 @@ final class PartialChanges implements StateMachine {
         if (outcome.hasException() && !now.equals(former) && reported.add(outcome.getCommand())) {
             log.warn(
                     "The command '{}' threw an exception after it had changed {}, and the change stays. Let it check first"
-                            + " and then change, or declare it atomic = true.",
+                            + " and then change, or remove atomic = false.",
                     outcome.getCommand(),
                     now.entrySet().stream()
                             .filter(field -> !field.getValue().equals(former.get(field.getKey())))

@@ -42,7 +42,7 @@ public final class FormatUpgrade {
     private volatile boolean leading;
     private volatile long leadingSince;
 
-    /** The level that this leader puts on entries. For a new cluster, it is unknown until every member has reported. */
+    /** The level that this leader puts on entries. For a new cluster, it is unknown until the members have reported. */
     private volatile int firstLevel = FormatLevel.LOWEST;
 
     private @Nullable FormatStatus logged;
@@ -97,19 +97,23 @@ public final class FormatUpgrade {
         return Math.max(level(), named) >= target ? entry : FormatLevel.stamp(entry, target, state.hasTablesInHeap());
     }
 
-    /** A new cluster runs at the lowest level while a member is late. Its level rises once that member has reported. */
+    /**
+     * A new cluster does not wait long for a late member, and then starts without it. At a lower level, its commands would not be atomic.
+     */
     private synchronized int target() {
         if (firstLevel == UNKNOWN) {
-            firstLevel = commonLevel();
+            firstLevel = commonLevel(System.nanoTime() - leadingSince >= REPORT_WAIT_NANOS);
         }
-        boolean late = firstLevel == UNKNOWN && System.nanoTime() - leadingSince >= REPORT_WAIT_NANOS;
-        return late ? FormatLevel.LOWEST : firstLevel;
+        return firstLevel;
     }
 
     /** The highest level that all members offer; unknown if that depends on a member that has not reported. */
-    private int commonLevel() {
+    private int commonLevel(boolean withoutLateMembers) {
         List<Integer> offers = new ArrayList<>(List.of(offered()));
         members.others().forEach(peer -> offers.add(offeredBy(peer)));
+        if (withoutLateMembers) {
+            offers.removeIf(offer -> offer == UNKNOWN);
+        }
         return offers.contains(FormatLevel.LOWEST) ? FormatLevel.LOWEST : Collections.min(offers);
     }
 
@@ -130,7 +134,7 @@ public final class FormatUpgrade {
         if (!status.upgradePending()) {
             return null;
         }
-        return "The cluster is at format level " + status.level() + ", so it lacks "
+        return "The cluster is at format level " + status.level() + ", so it lacks these features: "
                 + FormatFeature.describeLevels(status.level() + 1, status.supported()) + ". "
                 + (status.waitingFor().isEmpty()
                         ? "Every member supports level " + status.supported()

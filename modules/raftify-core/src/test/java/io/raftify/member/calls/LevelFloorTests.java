@@ -41,7 +41,7 @@ class LevelFloorTests {
                 cluster.leader().node.snapshot().join();
             }
             cluster.stop("n1");
-            cluster.withEngines(ENGINES).withHighestLevel(5).beforeStart(member -> {});
+            cluster.withEngines(ENGINES).beforeStart(member -> {});
 
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThatThrownBy(() -> cluster.start("n1"))

@@ -36,7 +36,7 @@ class FormatLevelTests {
             cluster.follower().write("first");
             cluster.awaitAgreement("first");
             for (TestCluster.Member member : cluster.running()) {
-                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(4, 4, false, List.of()));
+                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(5, 5, false, List.of()));
                 assertThat(member.logged()).allMatch(entry -> entry.isEmpty() || entry.contains("first"));
             }
             assertThat(cluster.follower().node.upgradeFormat(DEADLINE).join()).isFalse();
@@ -58,14 +58,13 @@ class FormatLevelTests {
     @Tag("slow")
     void upgradeNeedsEveryMemberAndSurvivesRestarts(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory)
-                .withHighestLevel(5)
                 .beforeStart(member -> member.node.limitFormatLevel(member.name.equals("n3") ? 4 : 5))
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
             await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"))::equals);
             assertThat(n2.node.operatorWarnings().get("upgradePending"))
-                    .contains("format level 4, so it lacks", "level 5 yet: n3", "raftify upgrade");
+                    .contains("format level 4, so it lacks these features: atomic by default.", "level 5 yet: n3", "raftify upgrade");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 4"));
             cluster.stop("n3");
             assertRejected(n2, "n3 does not answer");
@@ -100,7 +99,6 @@ class FormatLevelTests {
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            // If a report was late, the cluster started at level 4, and the first request raises it to 5.
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 5"));
             await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"))::equals);
             await().atMost(DEADLINE)
@@ -117,21 +115,20 @@ class FormatLevelTests {
 
     @Test
     @Tag("slow")
-    void inMemoryClusterRaisesItsLevelWhenTheLastFounderArrives(@TempDir Path directory) {
+    void newClusterStartsAtTheHighestLevelWithoutALateFounder(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(
                 3,
                 directory,
                 settings -> settings.storageType("memory")
                         .dataDir(null)
                         .electionTimeout(TestCluster.PATIENT_ELECTION_TIMEOUT))) {
-            cluster.withHighestLevel(5).start("n1");
+            cluster.start("n1");
             cluster.start("n2").write("early");
-            TestCluster.Member leader = cluster.leader();
-            assertThat(leader.node.formatLevel()).isEqualTo(4);
-            cluster.start("n3");
-            await().atMost(DEADLINE).until(leader.node::formatStatus, new FormatStatus(4, 5, true, List.of())::equals);
-            leader.write("complete");
-            assertThat(leader.node.formatLevel()).isEqualTo(5);
+            assertThat(cluster.leader().node.formatLevel()).isEqualTo(5);
+
+            cluster.start("n3").write("complete");
+            cluster.awaitAgreement("complete");
+            assertThat(cluster.running()).allMatch(member -> member.node.formatLevel() == 5);
         }
     }
 
@@ -139,9 +136,9 @@ class FormatLevelTests {
     void unsupportedLevelIsRejectedBeforeAnythingChanges() throws IOException {
         Ledger ledger = new Ledger();
         ExactlyOnce state = new ExactlyOnce(ledger);
-        assertThatThrownBy(() -> state.apply(1, 1, entry(5)))
+        assertThatThrownBy(() -> state.apply(1, 1, entry(6)))
                 .isInstanceOf(UnsupportedEntryException.class)
-                .hasMessageContaining("needs format level 5");
+                .hasMessageContaining("needs format level 6");
         assertThat(ledger.lines()).isEmpty();
         assertThat(state.logTime()).isZero();
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the commands and timers that can change a journal, but do not declare {@code atomic = true}. */
+/** Finds the commands and timers that can change a journal, but are not atomic at every format level. */
 @NullMarked
 final class JournalRule {
 

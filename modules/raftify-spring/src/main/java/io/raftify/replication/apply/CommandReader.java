@@ -1,5 +1,6 @@
 package io.raftify.replication.apply;
 
+import io.raftify.replication.atomic.RollbackRules;
 import com.google.protobuf.ByteString;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandCodec;
@@ -103,7 +104,7 @@ public final class CommandReader {
     }
 
     /** Reads an entry. Throws {@link UnsupportedEntryException}, without changing the state, if this application cannot run it. */
-    public Prepared prepare(long index, String proposer, CommandEnvelope envelope, boolean inOwnKeyOrder) {
+    public Prepared prepare(long index, String proposer, CommandEnvelope envelope, int formatLevel, boolean inOwnKeyOrder) {
         BeanCatalog.Target target = catalog.command(envelope.getCommand());
         if (target == null) {
             throw new UnsupportedEntryException("Entry " + index + " holds the command '" + envelope.getCommand()
@@ -127,7 +128,7 @@ public final class CommandReader {
                     target,
                     codec,
                     envelope.getSeed(),
-                    envelope.getAtomic(),
+                    RollbackRules.isAtomic(envelope, formatLevel),
                     envelope.getMigrated(),
                     envelope,
                     dataLoss.arguments(

@@ -144,7 +144,7 @@ public abstract class Journal<E> {
     /**
      * Adds an entry. Call it from the command that makes the change, and pass on that command's context.
      *
-     * @throws IllegalStateException unless the outermost command or timer declares {@code atomic = true}
+     * @throws IllegalStateException unless the outermost command or timer is {@linkplain ReplicatedCommand#atomic() atomic}
      */
     @ReplicatedCommand(value = "{bean}.add", atomic = true)
     public void add(E value, @Nullable CommandContext context) {
@@ -274,7 +274,7 @@ public abstract class Journal<E> {
      *
      * @param key that of the effect which calls this
      */
-    @ReplicatedCommand("{bean}.sent")
+    @ReplicatedCommand(value = "{bean}.sent", atomic = false)
     protected CompletableFuture<Void> sent(
             Position receiver, long keepMillis, String key, @Nullable CommandContext context) {
         CommandContext command = Objects.requireNonNull(context);

@@ -50,6 +50,11 @@ public final class BeanCatalog {
         return filled().commands.get(name);
     }
 
+    /** See {@link ReplicatedBean#isAlwaysAtomic}. */
+    public boolean isAlwaysAtomic(ReplicatedMethod command) {
+        return Objects.requireNonNull(filled().beans.get(command.beanName())).isAlwaysAtomic(command);
+    }
+
     private Contents filled() {
         return Objects.requireNonNull(contents, "The replicated beans are not known yet");
     }

@@ -113,7 +113,7 @@ final class BeanCheck {
     }
 
     /** What can be said of the bean itself. */
-    ReplicatedBean check(Object proxy) {
+    ReplicatedBean check(Object proxy, BeanAtomicity atomicity) {
         new ProxyCheck(bean, scan.methods()).check(proxy);
         KotlinCheck.checkSuspendFunctions(bean, scan.commands().keySet(), scan.methods());
         Object target = Proxies.target(proxy);
@@ -131,7 +131,7 @@ final class BeanCheck {
         BeanState checked = state(target, refusals);
         refusals.throwIfAny();
         commands.keySet().forEach(method -> method.setAccessible(true));
-        return new ReplicatedBean(bean.name(), bean.type(), target, commands, queries, Objects.requireNonNull(checked));
+        return new ReplicatedBean(bean.name(), bean.type(), target, commands, atomicity.fromLevel5(), queries, Objects.requireNonNull(checked));
     }
 
     private @Nullable BeanState state(Object target, Refusals refusals) {

@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.analysis.Application;
@@ -9,7 +10,6 @@ import io.raftify.replication.analysis.Inspection;
 import io.raftify.replication.analysis.Inspection.Refusal;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -103,14 +103,14 @@ final class BytecodeCheck {
     }
 
     private void refuseUnfitForJournals(ReplicatedBean bean, Refusals refusals) {
-        for (Method command : bean.commands().keySet()) {
-            if (analysis.unfitForJournals().contains(command)) {
+        for (ReplicatedMethod command : bean.commands().values()) {
+            if (!command.atomic() && analysis.unfitForJournals().contains(command.method())) {
                 refusals.add(
                         new CheckedBean(bean.name(), bean.type())
                                 .refused(
-                                        command,
-                                        "The method can change a journal, but does not declare that it is atomic. After an exception, the receiver would get a part of its entries.",
-                                        "Add atomic = true to its annotation. If it never reaches a journal, mark it @Deterministic(value = \"why\", ignore = Kind.ATOMIC)."));
+                                        command.method(),
+                                        "The method can change a journal, but states atomic = false. After an exception, the receiver would get a part of its entries.",
+                                        "Remove atomic = false from its annotation. If it never reaches a journal, mark it @Deterministic(value = \"why\", ignore = Kind.ATOMIC)."));
             }
         }
     }

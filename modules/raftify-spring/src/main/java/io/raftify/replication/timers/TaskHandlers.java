@@ -1,5 +1,6 @@
 package io.raftify.replication.timers;
 
+import java.util.Set;
 import io.raftify.annotation.Attempt;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
@@ -257,6 +258,7 @@ public final class TaskHandlers {
                 TimerTable.class,
                 table,
                 Map.of(COMPLETE.method(), COMPLETE, UPDATE.method(), UPDATE),
+                Set.of(),
                 Map.of(),
                 new BeanState(TimerTable.BEAN, TimerTable.class, List.of(), table)));
     }

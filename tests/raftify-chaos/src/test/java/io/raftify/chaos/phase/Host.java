@@ -38,7 +38,7 @@ final class Host {
                             MemberParts::openStore,
                             this::connect,
                             JRaftNodeProvider.parts().engines())
-                    .create(settings, ledger, MemberClock.SYSTEM, FormatLevel.LOWEST + 1);
+                    .create(settings, ledger, MemberClock.SYSTEM, FormatLevel.HIGHEST);
         }
 
         private synchronized MemberTransport connect(RaftNodeSettings effective) {
