@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.BulkProgress.State;
 
 /** The life cycle of a named job. It is replicated state, so the names of its fields are part of the stored format. */
@@ -37,8 +38,14 @@ final class BulkJob {
         entries++;
     }
 
-    /** The job fails if the step throws. */
+    /** The job fails if the step throws, and if its command is rolled back. */
     void run(Runnable step) {
+        String job = name;
+        BulkStep.afterRollback(() -> {
+            if (name.equals(job)) {
+                end(State.FAILED);
+            }
+        });
         boolean returned = false;
         try {
             step.run();

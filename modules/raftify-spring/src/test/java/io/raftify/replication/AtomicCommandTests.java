@@ -3,6 +3,7 @@ package io.raftify.replication;
 import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.committed;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.copying;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -181,8 +182,8 @@ class AtomicCommandTests {
     }
 
     @Test
-    void anAtomicCommandIsNotRunWhileTheStateCannotBeCopiedAndOthersAre() {
-        context(Everything.class).run(context -> {
+    void anAtomicCommandIsNotRunWhileTheStateCannotBeCopiedAndOthersAreBelowLevel5() {
+        copying(Everything.class).run(context -> {
             Everything proxy = context.getBean(Everything.class);
             proxy.fill();
             String before = target(proxy).toString();

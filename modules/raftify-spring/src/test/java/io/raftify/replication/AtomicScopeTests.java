@@ -2,9 +2,12 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.commands;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.copying;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -59,9 +62,11 @@ class AtomicScopeTests {
     private static final List<String> UNKNOWN_ROUTES =
             List.of("Provider", "Lazy", "Global", "Event", "Lambda", "List", "Reflection", "Late");
 
-    @Test
-    void everyRouteToAnotherBeanIsRolledBack() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void everyRouteToAnotherBeanIsRolledBack(int level) {
         context(Routes.class, Other.class, Helper.class, Bank.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(level);
             Routes routes = context.getBean(Routes.class);
             Other other = target(context, Other.class);
             Globals.other = other;
@@ -74,14 +79,14 @@ class AtomicScopeTests {
                 assertThat(target(context, Routes.class).text).as(route).isEmpty();
                 assertThat(lastScope(context))
                         .as(route)
-                        .isEqualTo(KNOWN_ROUTES.contains(route) ? List.of("Other", "Routes") : List.of());
+                        .isEqualTo(level == 4 && KNOWN_ROUTES.contains(route) ? List.of("Other", "Routes") : List.of());
             }
         });
     }
 
     @Test
     void unreachableStateIsNotCopiedFromLevelTwoOn() {
-        context(Bank.class, Other.class, Archive.class, Owner.class).run(context -> {
+        copying(Bank.class, Other.class, Archive.class, Owner.class).run(context -> {
             Bank bank = context.getBean(Bank.class);
             Archive archive = target(context, Archive.class);
             bank.book("a", 5, Mode.QUIET);
@@ -105,7 +110,7 @@ class AtomicScopeTests {
 
     @Test
     void objectThatAnEarlierCommandSharedStaysShared() {
-        context(Owner.class, Borrower.class, Index.class, Bank.class).run(context -> {
+        copying(Owner.class, Borrower.class, Index.class, Bank.class).run(context -> {
             context.getBean(Borrower.class).borrow();
             assertThatThrownBy(context.getBean(Owner.class)::change).hasMessage("rolled back");
             assertThat(lastScope(context)).containsExactly("Borrower", "Index", "Owner");
@@ -118,8 +123,27 @@ class AtomicScopeTests {
     }
 
     @Test
-    void streamedStateOutsideItsBeanIsRolledBack() {
+    void undoLogKeepsTheVeryObjectsThatBeansShare() {
+        context(Owner.class, Borrower.class, Index.class, Bank.class).run(context -> {
+            context.getBean(Borrower.class).borrow();
+            Owner owner = target(context, Owner.class);
+            Tally tally = owner.tally;
+
+            assertThatThrownBy(context.getBean(Owner.class)::change).hasMessage("rolled back");
+
+            Borrower borrower = target(context, Borrower.class);
+            assertThat(tally).isSameAs(owner.tally).isSameAs(borrower.tallies.get(0));
+            assertThat(tally).isSameAs(target(context, Index.class).cached);
+            assertThat(tally.count).isZero();
+            assertThat(owner.names).isSameAs(borrower.lists.get(0)).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void streamedStateOutsideItsBeanIsRolledBack(int level) {
         context(Routes.class, Other.class, Helper.class, GlobalArchive.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(level);
             assertThatThrownBy(context.getBean(Routes.class)::countGlobally).hasMessage("rolled back");
             assertThat(Globals.count).isZero();
         });
@@ -127,7 +151,7 @@ class AtomicScopeTests {
 
     @Test
     void entryDecidesWhetherUnserializableStateFailsTheCommand() {
-        context(Bank.class, Other.class, Owner.class, Borrower.class).run(context -> {
+        copying(Bank.class, Other.class, Owner.class, Borrower.class).run(context -> {
             context.getBean(Bank.class).book("a", 1, Mode.QUIET);
             CommandEnvelope entry = last(context);
             target(context, Borrower.class).lists.add(Collections.synchronizedList(new ArrayList<>()));

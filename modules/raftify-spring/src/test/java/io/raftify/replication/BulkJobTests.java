@@ -134,6 +134,43 @@ class BulkJobTests {
     }
 
     @Test
+    void failedStepIsUndoneAndItsJobSaysSo() {
+        context(Texts.class).run(context -> {
+            Texts texts = context.getBean(Texts.class);
+            BulkImport.send("load", items(2_500, 1), texts::load);
+            texts.start("first");
+            texts.append(-1);
+
+            assertThatIllegalArgumentException().isThrownBy(() -> texts.append(1_500));
+
+            assertThat(texts.progress()).isEqualTo(new BulkProgress("first", State.FAILED, 1_000));
+            assertThat(texts.lengths().subList(1_000, 2_500)).containsOnly(1);
+            texts.start("first");
+            appendToAll(texts);
+            assertThat(texts.lengths()).hasSize(2_500).containsOnly(2);
+        });
+    }
+
+    @Test
+    void failedBatchIsUndoneAndTheImportResumes() {
+        context(Texts.class).run(context -> {
+            Texts texts = context.getBean(Texts.class);
+            texts.load(new Batch<>("load", 0, List.of(), false));
+            List<Item> faulty = List.of(new Item(0, 1), new Item(1, -1));
+
+            assertThatIllegalArgumentException().isThrownBy(() -> texts.load(new Batch<>("load", 0, faulty, true)));
+
+            assertThat(texts.lengths()).isEmpty();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> texts.load(new Batch<>("load", 0, faulty, true)))
+                    .withMessageContaining("is FAILED");
+            assertThat(BulkImport.send("load", items(2, 1), texts::load))
+                    .isEqualTo(new BulkProgress("load", State.DONE, 2));
+            assertThat(texts.lengths()).containsExactly(1, 1);
+        });
+    }
+
+    @Test
     void changeResumesAtTheFailedEntryAndNeverRepeats() {
         run((texts, node) -> {
             BulkImport.send("load", items(2_500, 1), texts::load);

@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.copying;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -197,7 +198,7 @@ class ImportRollbackTests {
 
     @Test
     void importIsRestoredInPlace() {
-        context(Words.class).run(context -> {
+        copying(Words.class).run(context -> {
             Words words = context.getBean(Words.class);
             words.load(START);
             BulkImport before = targetOf(words).load;
@@ -211,7 +212,7 @@ class ImportRollbackTests {
     @ParameterizedTest
     @ValueSource(classes = {HoldingBean.class, StreamedBean.class})
     void importIsCopiedIfAnotherBeanCanReachIt(Class<?> other) {
-        context(Words.class, other).run(context -> {
+        copying(Words.class, other).run(context -> {
             Words words = context.getBean(Words.class);
             words.load(START);
             BulkImport before = targetOf(words).load;
@@ -225,7 +226,7 @@ class ImportRollbackTests {
     @ParameterizedTest
     @ValueSource(classes = {SharedByAField.class, SharedByAList.class, SharedByAnObject.class})
     void sharedImportStaysOneObject(Class<? extends Words> type) {
-        context(type).run(context -> {
+        copying(type).run(context -> {
             Words words = context.getBean(type);
 
             importWithRollbacks(words);

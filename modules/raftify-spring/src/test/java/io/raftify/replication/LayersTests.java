@@ -52,7 +52,7 @@ class LayersTests {
             Set.of("stored.keys"),
             Set.of("stored.index"),
             Set.of("graph", "stored"),
-            Set.of("state"),
+            Set.of("state", "undo"),
             Set.of("support", "wire", "analysis", "agreement", "coroutines"),
             Set.of("upgrade", "refresh"),
             Set.of("divergence"),
@@ -224,6 +224,9 @@ class LayersTests {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT + ".bytecode", ROOT + ".analysis")
+                .and()
+                // It only writes class files.
+                .doNotHaveFullyQualifiedName(ROOT + ".undo.Facades")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.raftify.asm..")

@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import org.springframework.context.event.ContextRefreshedEvent;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -24,6 +25,15 @@ public final class ReplicationTestSupport {
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withUserConfiguration(ReplicationConfiguration.class, Member.class)
                 .withUserConfiguration(beans);
+    }
+
+    /** The context of a member at format level 4, where an atomic command copies the heap state. */
+    public static ApplicationContextRunner copying(Class<?>... beans) {
+        return context(beans).withInitializer(context -> context.addApplicationListener(event -> {
+            if (event instanceof ContextRefreshedEvent) {
+                context.getBean(SingleMemberNode.class).setFormatLevel(4);
+            }
+        }));
     }
 
     /** The context with that level of the startup check. */

@@ -1,5 +1,7 @@
 package io.raftify.replication.analysis;
 
+import java.util.regex.Pattern;
+import java.util.function.BiPredicate;
 import io.raftify.asm.ConstantDynamic;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
@@ -97,6 +99,7 @@ public final class CallGraph {
     private final Set<Body> found = new HashSet<>();
     private final Deque<Body> unread = new ArrayDeque<>();
     private Predicate<Class<?>> isRead = type -> true;
+    private BiPredicate<Class<?>, String> isConfined = LibraryCode::isConfined;
     private int maxMethods;
     private boolean mayUseOrder;
 
@@ -107,6 +110,17 @@ public final class CallGraph {
      */
     public CallGraph(ClassFiles files, Consumer<Access> listener) {
         this(files, listener, LibraryCode::isUnread, CallGraph::fail, true);
+    }
+
+    /**
+     * Like the other constructor, and assumes that further libraries reach the application only through their arguments.
+     *
+     * @param untrustedMethods the names of the methods for which that does not hold
+     */
+    public CallGraph(ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> trusted, Pattern untrustedMethods) {
+        this(files, listener, trusted.or(LibraryCode::isUnread), CallGraph::fail, true);
+        this.isConfined = (type, method) -> LibraryCode.isConfined(type, method)
+                || (trusted.test(type) && !untrustedMethods.matcher(method).matches());
     }
 
     private CallGraph(
@@ -418,7 +432,7 @@ public final class CallGraph {
         if (strict) {
             mayUseOrder |= OrderedAccess.isPossible(from, call.owner(), call.name(), call.descriptor());
             Stream<Class<?>> levels = Stream.iterate(call.owner(), Objects::nonNull, Class::getSuperclass);
-            if (!levels.filter(isLibrary).limit(1).allMatch(library -> LibraryCode.isConfined(library, call.name()))) {
+            if (!levels.filter(isLibrary).limit(1).allMatch(library -> isConfined.test(library, call.name()))) {
                 throw new UnknownReachException("it calls " + call.owner().getName() + "." + call.name());
             }
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication.apply;
 
+import java.util.function.Consumer;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.events.EventQueue;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandEffects {
 
     private final List<Object> events = new ArrayList<>();
+    private Consumer<ReplicatedMethod> beforeInnerCommand = inner -> {};
 
     private record Running(TimerAccess access, ReplicatedMethod command, boolean atomic) {}
 
@@ -24,6 +26,15 @@ public final class CommandEffects {
 
     void begin(ReplicatedMethod command, boolean atomic, TimerAccess access) {
         running = new Running(access, command, atomic);
+    }
+
+    void beforeInnerCommands(Consumer<ReplicatedMethod> action) {
+        beforeInnerCommand = action;
+    }
+
+    /** Precedes a command that is called through a proxy. */
+    public void innerCommandBegins(ReplicatedMethod inner) {
+        beforeInnerCommand.accept(inner);
     }
 
     /** The outermost command. */

@@ -1,4 +1,7 @@
-/** Decides which beans a command can reach, and so which state an atomic command copies for its rollback. */
+/**
+ * Decides which state a command can reach, and rolls that state back: with the undo log from format level 5 on, and with a copy for the
+ * entries of lower levels.
+ */
 @NullMarked
 package io.raftify.replication.atomic;
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.call;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.ArgumentOrder;
@@ -63,7 +64,7 @@ final class SortedArguments implements Codecs.Tolerance {
 
     private static @Nullable Object valueOf(Field field, Object bean) {
         ReflectionUtils.makeAccessible(field);
-        return ReflectionUtils.getField(field, bean);
+        return Tracked.targetOrNull(ReflectionUtils.getField(field, bean));
     }
 
     /** Whether a collection comes out the same in whatever order it receives the elements. Reads none of its contents. */

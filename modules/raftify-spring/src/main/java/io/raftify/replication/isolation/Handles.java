@@ -1,5 +1,6 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
@@ -61,7 +62,7 @@ final class Handles {
         } else if (part instanceof Object[] array) {
             return array;
         }
-        return ClassModel.isJdk(part.getClass()) && Nodes.isContainer(part.getClass())
+        return ClassModel.isJdk(Tracked.target(part).getClass()) && Nodes.isContainer(part.getClass())
                 ? Contents.of(part)
                 : Node.NO_PARTS;
     }

@@ -1,5 +1,6 @@
 package io.raftify.replication.isolation;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Array;
@@ -85,14 +86,15 @@ public final class PartsReader {
 
     /** Such a container may compute or load its elements, so it is read by its fields. */
     private static boolean isCustomContainer(Object container) {
-        return !ClassModel.isJdk(container.getClass()) && !(container instanceof Cloneable);
+        return !ClassModel.isJdk(Tracked.target(container).getClass()) && !(container instanceof Cloneable);
     }
 
     /**
      * Returns null for a scalar, for an object that is never copied, for one that only its converter can read, and for one that the reader
      * {@link #skips}.
      */
-    public @Nullable Parts read(Object value) {
+    public @Nullable Parts read(Object given) {
+        Object value = Tracked.target(given);
         Class<?> type = value.getClass();
         if (type.isHidden() || value instanceof Throwable || ConvertedValues.hasConverter(type)) {
             return null;

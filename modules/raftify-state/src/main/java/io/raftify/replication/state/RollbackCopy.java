@@ -98,12 +98,4 @@ public final class RollbackCopy {
             }
         };
     }
-
-    /** The largest part of the copy that was just taken; empty if that had only immutable fields and flat objects. It runs no code of the application. */
-    public Optional<CopiedPart> largestPart() {
-        return Stream.concat(
-                        containers.stream().map(flat -> CopiedPart.of(flat.field(), Contents.size(flat.container()))),
-                        rest == null ? Stream.empty() : rest.largestPart().stream())
-                .max(CopiedPart.BY_SIZE);
-    }
 }

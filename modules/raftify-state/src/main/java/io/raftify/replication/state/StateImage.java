@@ -180,11 +180,6 @@ public final class StateImage {
         return readBack(image, state.storedMaps().tablesFor(image::getInputStream));
     }
 
-    /** The largest part of the last {@link #copy}; empty if the state has no parts. */
-    public Optional<CopiedPart> largestPart() {
-        return state.sizes().largest();
-    }
-
     /** The image in memory. */
     FastByteArrayOutputStream written() {
         return inMemory(capture()::writeTo);

@@ -72,19 +72,6 @@ public final class StateSizes {
         return sizes;
     }
 
-    /** The largest field or streamed state; empty if the beans have none. */
-    Optional<CopiedPart> largest() {
-        List<CopiedPart> parts = new ArrayList<>();
-        for (BeanState bean : beans.get()) {
-            bean.fields().forEach(field -> parts.add(CopiedPart.of(field, noted.getOrDefault(field, 0L))));
-            StreamedPart streamed = bean.streamed();
-            if (streamed != null) {
-                parts.add(CopiedPart.streamedBy(bean, noted.getOrDefault(streamed, 0L)));
-            }
-        }
-        return parts.stream().max(CopiedPart.BY_SIZE);
-    }
-
     private static final class Counting extends FilterOutputStream {
 
         private long count;

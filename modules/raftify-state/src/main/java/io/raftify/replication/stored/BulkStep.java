@@ -17,6 +17,18 @@ public final class BulkStep {
     private int entries;
     private long bytesRead;
 
+    /**
+     * Runs the action if the running command is rolled back, from format level 5 on.
+     *
+     * @since 0.1.0
+     */
+    public static void afterRollback(Runnable action) {
+        WriteBudget running = WriteBudget.current();
+        if (running != null) {
+            running.afterRollback.add(action);
+        }
+    }
+
     /** Always true for the first entry. Everything that the command has written counts, in any map. */
     public boolean hasRoom() {
         long written = budget == null ? 0 : budget.bytes();

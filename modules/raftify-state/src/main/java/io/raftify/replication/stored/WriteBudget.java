@@ -1,5 +1,7 @@
 package io.raftify.replication.stored;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.raftify.internal.FormatFeature;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +58,9 @@ public final class WriteBudget implements AutoCloseable {
         FAILURE
     }
 
+    /** What the steps of bulk jobs do if the command is rolled back. */
+    final List<Runnable> afterRollback = new ArrayList<>();
+
     private final String command;
     private final ValueSize sizes;
 
@@ -95,6 +100,15 @@ public final class WriteBudget implements AutoCloseable {
     /** The budget of the command that this thread runs. */
     static @Nullable WriteBudget current() {
         return OPEN.get();
+    }
+
+    /**
+     * Follows the rollback of the command's heap state.
+     *
+     * @since 0.1.0
+     */
+    public void rolledBack() {
+        afterRollback.forEach(Runnable::run);
     }
 
     public void open() {

@@ -1,5 +1,8 @@
 package io.raftify.replication.undo;
 
+import org.springframework.core.ResolvableType;
+import io.raftify.replication.types.ValueType;
+import java.util.List;
 import java.lang.reflect.Field;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -43,6 +46,14 @@ public final class BeanRoot {
             names[i] = OwnCollections.nameOf(layout.followed[i], bean);
             unguarded[i] = own.unguarded(Layout.read(layout.followed[i], bean));
         }
+    }
+
+    /** Whether the declared types of the fields lead to this class. */
+    boolean declares(Class<?> type) {
+        List<ValueType> types = Stream.of(layout.followed)
+                .map(field -> ValueType.of(ResolvableType.forField(field, bean.getClass())))
+                .toList();
+        return ValueType.reach(types, ValueType::partTypes).anyMatch(each -> each.raw() == type);
     }
 
     /** Decides once what a command saves. */

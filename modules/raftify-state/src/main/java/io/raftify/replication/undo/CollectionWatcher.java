@@ -89,10 +89,6 @@ abstract class CollectionWatcher extends Watcher {
     @Replaces
     final @Nullable Object[] toArray(@Nullable Object[] given) {
         @Nullable Object[] array = target.toArray(given);
-        if (Layout.isTooNarrowForFacades(array.getClass().getComponentType())) {
-            beforeUnknownMethod();
-            return array;
-        }
         int size = target.size();
         for (int i = 0; i < size; i++) {
             array[i] = shown(array[i]);

@@ -1,5 +1,8 @@
 package io.raftify.replication.undo;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeMap;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The collections that can have a facade. A subclass may behave differently, so only these exact classes count. */
 final class Kinds {
 
-    private static final Set<Class<?>> WITH_FACADE = Set.of(
+    private static final Set<Class<?>> WITH_FACADE = Stream.<Class<?>>of(
             ArrayList.class,
             LinkedList.class,
             Vector.class,
@@ -36,7 +38,6 @@ final class Kinds {
             ArrayDeque.class,
             ConcurrentLinkedQueue.class,
             ConcurrentLinkedDeque.class,
-            PriorityQueue.class,
             HashSet.class,
             LinkedHashSet.class,
             TreeSet.class,
@@ -46,9 +47,18 @@ final class Kinds {
             LinkedHashMap.class,
             TreeMap.class,
             ConcurrentHashMap.class,
-            ConcurrentSkipListMap.class);
+            ConcurrentSkipListMap.class)
+            .filter(Kinds::canOverrideAll)
+            .collect(Collectors.toUnmodifiableSet());
 
     private Kinds() {}
+
+    /** A final method would run on the empty collection that a facade extends. {@code PriorityQueue} has one, and a later JDK may add more. */
+    private static boolean canOverrideAll(Class<?> type) {
+        return type == ConcurrentHashMap.KeySetView.class
+                || Stream.of(type.getMethods())
+                        .noneMatch(method -> Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
+    }
 
     static boolean hasFacade(Class<?> type) {
         return WITH_FACADE.contains(type);

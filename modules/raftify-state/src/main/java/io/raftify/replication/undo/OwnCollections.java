@@ -1,5 +1,7 @@
 package io.raftify.replication.undo;
 
+import java.util.concurrent.ConcurrentHashMap.KeySetView;
+import io.raftify.replication.bytecode.Escapes;
 import java.util.LinkedList;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.containers.ContainerKind;
@@ -75,7 +77,8 @@ final class OwnCollections {
     /** See {@link UndoLog#guard}. */
     void guard(Object bean, List<Method> ran) {
         List<Field> candidates = stateFieldsOf(bean).stream()
-                .filter(field -> log.canReplace(field) && collectionIn(Layout.read(field, bean)) != null)
+                .filter(field -> log.canReplace(field) && field.getType() != KeySetView.class)
+                .filter(field -> collectionIn(Layout.read(field, bean)) != null)
                 .toList();
         if (candidates.isEmpty()) {
             return;

@@ -8,7 +8,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The writes to the ends of a queue. A priority queue is saved whole, because its layout decides between equal elements. */
+/** The writes to the ends of a queue. */
 final class QueueChanges extends Changes {
 
     enum End {
@@ -36,9 +36,7 @@ final class QueueChanges extends Changes {
 
     private void note(End end, int added, @Nullable Object removed) {
         writes++;
-        if (guard.target instanceof PriorityQueue) {
-            saveContentForOneWrite();
-        } else if (needsNote(1)) {
+        if (needsNote(1)) {
             last = new Note(end, added, removed, last);
         }
     }
@@ -57,9 +55,6 @@ final class QueueChanges extends Changes {
 
     @Override
     public @Nullable Refill restore() {
-        if (guard.target instanceof PriorityQueue) {
-            return content == null ? null : new Refill(guard.target, content, true);
-        }
         Collection<@Nullable Object> queue = Kinds.asCollection(guard.target);
         if (content != null) {
             SavedContainer.replaceElements(queue, content);

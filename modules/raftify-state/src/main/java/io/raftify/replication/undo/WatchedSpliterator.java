@@ -1,5 +1,6 @@
 package io.raftify.replication.undo;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Spliterator;
@@ -7,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Hands out the elements of a collection's spliterator. */
-final class WatchedSpliterator implements Spliterator<@Nullable Object> {
+final class WatchedSpliterator implements Spliterator<@Nullable Object>, Tracked {
 
     private final CollectionWatcher watcher;
     private final Spliterator<@Nullable Object> elements;
@@ -15,6 +16,11 @@ final class WatchedSpliterator implements Spliterator<@Nullable Object> {
     WatchedSpliterator(CollectionWatcher watcher, Spliterator<@Nullable Object> elements) {
         this.watcher = watcher;
         this.elements = elements;
+    }
+
+    @Override
+    public Object raftifyTarget() {
+        return elements;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding.certain;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -67,7 +68,7 @@ final class Containers {
     }
 
     static Rule listOf(Position element) {
-        return (value, walk) -> isPlainList(value.getClass()) && acceptsElements((List<?>) value, element, walk);
+        return behindFacade((value, walk) -> isPlainList(value.getClass()) && acceptsElements((List<?>) value, element, walk));
     }
 
     private static boolean isPlainList(Class<?> type) {
@@ -76,12 +77,16 @@ final class Containers {
 
     /** The elements must be scalars, because a set compares others with the application's {@code equals} method. */
     static Rule setOf(Position scalar) {
-        return (value, walk) -> SETS.contains(value.getClass()) && acceptsElements((Set<?>) value, scalar, walk);
+        return behindFacade((value, walk) -> SETS.contains(value.getClass()) && acceptsElements((Set<?>) value, scalar, walk));
     }
 
     static Rule mapOf(Rule key, Position content) {
-        return (value, walk) ->
-                MAPS.contains(value.getClass()) && acceptsEntries((Map<?, ?>) value, key, content, walk);
+        return behindFacade((value, walk) ->
+                MAPS.contains(value.getClass()) && acceptsEntries((Map<?, ?>) value, key, content, walk));
+    }
+
+    private static Rule behindFacade(Rule rule) {
+        return (value, walk) -> rule.accepts(Tracked.target(value), walk);
     }
 
     private static boolean acceptsElements(Collection<?> elements, Position position, Walk walk) {

@@ -72,7 +72,7 @@ public final class Comparators {
                 || String.CASE_INSENSITIVE_ORDER.equals(behind(container))) {
             return true;
         }
-        Class<?> type = container.getClass();
+        Class<?> type = Tracked.target(container).getClass();
         if (!(container instanceof Map<?, ?> || container instanceof Set<?>)
                 || (ClassModel.isJdk(type)
                         && of(container) == null

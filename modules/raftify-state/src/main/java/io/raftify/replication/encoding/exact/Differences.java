@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding.exact;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.ValueType;
@@ -111,7 +112,8 @@ final class Differences {
                 + "' again each time the value is deserialized; move that step to a factory method";
     }
 
-    private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy, @Nullable Field in) {
+    private @Nullable Difference compare(@Nullable Object given, @Nullable Object copy, @Nullable Field in) {
+        Object original = Tracked.targetOrNull(given);
         if (original == copy || (original == null && isEmptyOptional(copy))) {
             return null;
         }

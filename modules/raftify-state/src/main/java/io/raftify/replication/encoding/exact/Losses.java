@@ -1,5 +1,6 @@
 package io.raftify.replication.encoding.exact;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.types.ClassModel;
@@ -106,8 +107,9 @@ public final class Losses {
     }
 
     private static boolean hasTransientFields(Object value) {
-        ClassModel model = ClassModel.of(value.getClass());
-        return !ClassModel.isJdk(value.getClass())
+        Class<?> type = Tracked.target(value).getClass();
+        ClassModel model = ClassModel.of(type);
+        return !ClassModel.isJdk(type)
                 && model.treeFields().size() < model.stateFields().size();
     }
 

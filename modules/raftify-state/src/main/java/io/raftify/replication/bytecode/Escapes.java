@@ -1,5 +1,6 @@
-package io.raftify.replication.undo;
+package io.raftify.replication.bytecode;
 
+import org.jspecify.annotations.NullMarked;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
@@ -12,12 +13,6 @@ import io.raftify.asm.tree.MethodNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.Frame;
 import io.raftify.asm.tree.analysis.SourceValue;
-import io.raftify.replication.bytecode.ClassFileReader;
-import io.raftify.replication.bytecode.Classes;
-import io.raftify.replication.bytecode.Instructions;
-import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.bytecode.ValueSources;
-import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -39,9 +34,12 @@ import org.springframework.util.ClassUtils;
 /**
  * Finds the collections of a new bean to which something else may refer already. Such a reference would bypass a facade. Whatever this
  * class does not understand counts as an escape.
+ *
+ * @since 0.1.0
  */
 @SuppressWarnings("ReferenceEquality")
-final class Escapes {
+@NullMarked
+public final class Escapes {
 
     private static final Pattern CREATES = Pattern.compile(String.join(
             "|",
@@ -76,13 +74,27 @@ final class Escapes {
     private Escapes(Class<?> bean, List<Field> fields) {
         this.bean = bean;
         this.fields = fields;
-        for (Class<?> level = ClassUtils.getUserClass(bean); !ClassModel.isJdk(level); level = level.getSuperclass()) {
+        for (Class<?> level = ClassUtils.getUserClass(bean); !LibraryCode.contains(level); level = level.getSuperclass()) {
             levels.add(Type.getInternalName(level));
         }
     }
 
-    /** @param ran the methods that may have used the bean, besides its constructors */
-    static Set<Field> of(Class<?> bean, List<Field> fields, List<Method> ran) {
+    /** Whether the method itself calls a constructor of the class. False also if its code cannot be read. */
+    public static boolean constructs(Method method, Class<?> type) {
+        return ClassFileReader.readableMethods(method.getDeclaringClass())
+                .filter(each -> (each.name + each.desc).equals(Classes.signature(method)))
+                .flatMap(Instructions::of)
+                .anyMatch(instruction -> instruction instanceof MethodInsnNode call
+                        && call.name.equals("<init>")
+                        && call.owner.equals(Type.getInternalName(type)));
+    }
+
+    /**
+     * Returns those of the fields whose collections may have escaped.
+     *
+     * @param ran the methods that may have used the bean, besides its constructors
+     */
+    public static Set<Field> of(Class<?> bean, List<Field> fields, List<Method> ran) {
         try {
             return new Escapes(bean, fields).find(ran);
         } catch (UnknownReachException unreadable) {

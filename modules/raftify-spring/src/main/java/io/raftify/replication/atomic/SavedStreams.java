@@ -1,0 +1,127 @@
+package io.raftify.replication.atomic;
+
+import io.raftify.node.StateSnapshot;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.outcome.Breakdown;
+import io.raftify.replication.state.StreamedPart;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.FastByteArrayOutputStream;
+
+/** The streamed states that the running command can change. Each is serialized only if the command fails. Used by the apply thread. */
+final class SavedStreams {
+
+    private static final Logger log = LoggerFactory.getLogger(SavedStreams.class);
+
+    private static final class Saved {
+        final ReplicatedBean bean;
+        final StateSnapshot snapshot;
+
+        /** Whether a command of this bean has run. Unlike the reach of a command, that is the same in every build. */
+        boolean entered;
+
+        Saved(ReplicatedBean bean, StateSnapshot snapshot) {
+            this.bean = bean;
+            this.snapshot = snapshot;
+        }
+    }
+
+    private final CostlySaves costs;
+    private final Map<String, Saved> byBean = new LinkedHashMap<>();
+
+    SavedStreams(CostlySaves costs) {
+        this.costs = costs;
+    }
+
+    void save(ReplicatedBean bean, ReplicatedMethod command) {
+        Saved saved = byBean.get(bean.name());
+        if (saved == null) {
+            long start = System.nanoTime();
+            saved = new Saved(bean, snapshotOf(bean));
+            byBean.put(bean.name(), saved);
+            costs.observe(command, bean, System.nanoTime() - start);
+        }
+        saved.entered |= bean.name().equals(command.beanName());
+    }
+
+    /** A failure matters only if the command throws. It may be the very command that mends the state. */
+    private static StateSnapshot snapshotOf(ReplicatedBean bean) {
+        try {
+            return streamOf(bean).snapshot();
+        } catch (Throwable failure) {
+            stopAtBreakdown(failure);
+            return out -> {
+                throw new IOException("snapshot() has failed", failure);
+            };
+        }
+    }
+
+    private static StreamedPart streamOf(ReplicatedBean bean) {
+        return Objects.requireNonNull(bean.state().streamed());
+    }
+
+    void forget() {
+        byBean.clear();
+    }
+
+    /** Returns the classes of the beans that may have kept changes. */
+    List<String> restore() {
+        List<String> problems = new ArrayList<>();
+        for (Saved saved : byBean.values()) {
+            if (!restore(saved)) {
+                problems.add(saved.bean.type().getName());
+            }
+        }
+        forget();
+        return problems;
+    }
+
+    /** An unchanged state is left alone, so that a wider reach cannot make {@code restore} fail on one member. */
+    private static boolean restore(Saved saved) {
+        FastByteArrayOutputStream before = bytesOf(saved.snapshot, saved.bean);
+        if (before == null) {
+            return !saved.entered;
+        }
+        FastByteArrayOutputStream now = bytesOf(snapshotOf(saved.bean), saved.bean);
+        if (now != null && Arrays.equals(before.toByteArrayUnsafe(), now.toByteArrayUnsafe())) {
+            return true;
+        }
+        try {
+            streamOf(saved.bean).restore(before.getInputStream());
+            return true;
+        } catch (Throwable failure) {
+            stopAtBreakdown(failure);
+            log.error("A rollback is incomplete, because restore() of the bean '{}' has failed.", saved.bean.name(), failure);
+            return false;
+        }
+    }
+
+    /** Null if the bean's code fails. */
+    private static @Nullable FastByteArrayOutputStream bytesOf(StateSnapshot snapshot, ReplicatedBean bean) {
+        FastByteArrayOutputStream bytes = new FastByteArrayOutputStream();
+        try {
+            snapshot.writeTo(bytes);
+            return bytes;
+        } catch (Throwable failure) {
+            stopAtBreakdown(failure);
+            log.error("The snapshot of the bean '{}' has failed during a rollback.", bean.name(), failure);
+            return null;
+        }
+    }
+
+    private static void stopAtBreakdown(Throwable failure) {
+        Error breakdown = Breakdown.in(failure);
+        if (breakdown != null) {
+            throw breakdown;
+        }
+    }
+}

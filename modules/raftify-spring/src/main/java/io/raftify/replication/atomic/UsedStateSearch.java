@@ -1,0 +1,132 @@
+package io.raftify.replication.atomic;
+
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.analysis.CallGraph;
+import io.raftify.replication.analysis.CallGraph.Access;
+import io.raftify.replication.analysis.ClassFiles;
+import io.raftify.replication.bytecode.LibraryCode;
+import io.raftify.replication.bytecode.UnknownReachException;
+import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.undo.BeanRoot.Use;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.regex.Pattern;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Finds the replicated fields from which a command can reach the heap state. A rollback in place keeps shared objects intact, so unlike a
+ * copy it needs neither the other fields of a bean nor the beans that share objects with it.
+ */
+final class UsedStateSearch extends CommandReach {
+
+    /** Libraries that log or map JSON. They lead to a replicated bean only through its proxy, which the rollback notices. */
+    private static final Pattern DETACHED = Pattern.compile(String.join(
+            "|",
+            "(tools|com\\.fasterxml)\\.jackson\\..*",
+            "com\\.google\\.gson\\..*",
+            "org\\.apache\\.logging\\.log4j\\..*",
+            "(io\\.github\\.oshai\\.kotlinlogging|mu)\\..*",
+            "java\\.lang\\.System\\$Logger.*"));
+
+    /** These write to an object that they are given, which could be the bean itself. */
+    private static final Pattern UPDATES = Pattern.compile("readerForUpdating|updateValue|withValueToUpdate");
+
+    private record Holder(BeanFootprint bean, Field field) {}
+
+    /** The containers with which the replicated fields begin. Other objects may have got them before the start. */
+    private final Map<Object, Holder> ownContainers = new IdentityHashMap<>();
+
+    private final Map<String, Map<Field, Use>> fields = new HashMap<>();
+    private final Set<String> streamed = new HashSet<>();
+
+    private UsedStateSearch(List<BeanFootprint> beans, ClassFiles files, ReplicatedMethod command) {
+        super(beans, command, listener -> new CallGraph(files, listener, UsedStateSearch::isDetached, UPDATES));
+        for (BeanFootprint bean : beans) {
+            bean.ownContainers().forEach((field, container) -> ownContainers.put(container, new Holder(bean, field)));
+        }
+    }
+
+    /** Throws {@link UnknownReachException} if the command may use anything. */
+    static UsedState of(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
+        UsedStateSearch search = new UsedStateSearch(beans, files, command);
+        search.begin(bean.target(), command);
+        search.code.complete();
+        for (BeanFootprint other : beans) {
+            if (other.isStreamed() && search.changesUnmarkedState) {
+                search.streamed.add(other.bean().name());
+            }
+        }
+        return new UsedState(search.fields, search.streamed, List.copyOf(search.assumptions));
+    }
+
+    private static boolean isDetached(Class<?> type) {
+        return DETACHED.matcher(type.getName()).matches();
+    }
+
+    @Override
+    void addBean(BeanFootprint bean) {
+        requireKnownCode(bean);
+    }
+
+    @Override
+    void useMarked(BeanFootprint bean, Field field, ResolvableType type) {
+        use(bean, field, Use.FIELD);
+    }
+
+    private void use(BeanFootprint bean, Field field, Use use) {
+        Map<Field, Use> used = fields.computeIfAbsent(bean.bean().name(), name -> new HashMap<>());
+        Use earlier = used.get(field);
+        used.put(field, earlier == Use.ALIAS ? earlier : use);
+        if (earlier != null) {
+            return;
+        }
+        Footprint values = new Footprint();
+        values.add(field, ResolvableType.forField(field, bean.bean().type()), BeanFootprint.valueOf(field, bean.bean().target()));
+        instantiate(values, field.getName());
+        Object custom = bean.customContainers().get(field);
+        if (custom != null && !LibraryCode.contains(custom.getClass())) {
+            addObject(custom);
+        }
+    }
+
+    @Override
+    void useUnmarked(BeanFootprint bean) {
+        if (bean.isStreamed()) {
+            streamed.add(bean.bean().name());
+        }
+    }
+
+    @Override
+    boolean isConstant(ResolvableType type) {
+        return isDetached(type.toClass()) || super.isConstant(type);
+    }
+
+    @Override
+    void addConstant(ResolvableType type) {
+        if (!isDetached(type.toClass())) {
+            super.addConstant(type);
+        }
+    }
+
+    /** A range of a sorted set has the class of that set, so it cannot be told from a set of its own. */
+    @Override
+    boolean isOnlyData(Object value) {
+        return super.isOnlyData(value) && !ownContainers.containsKey(value) && !(value instanceof SortedSet);
+    }
+
+    @Override
+    void follow(Field field, Object value) {
+        Holder holder = ownContainers.get(value);
+        if (holder != null) {
+            use(holder.bean(), holder.field(), Use.ALIAS);
+        } else {
+            super.follow(field, value);
+        }
+    }
+}
