@@ -422,7 +422,7 @@ class AtomicCommandTests {
 
         private int written;
 
-        @ReplicatedCommand("counts.count")
+        @ReplicatedCommand(value = "counts.count", atomic = false)
         public void countAndThrow() {
             marked++;
             written++;

@@ -3,7 +3,7 @@ package io.raftify.replication.atomic;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.model.ReplicatedBean;
-import io.raftify.replication.outcome.Breakdown;
+import io.raftify.replication.undo.Failures;
 import io.raftify.replication.state.StreamedPart;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class SavedStreams {
         try {
             return streamOf(bean).snapshot();
         } catch (Throwable failure) {
-            stopAtBreakdown(failure);
+            Failures.requireShared(failure);
             return out -> {
                 throw new IOException("snapshot() has failed", failure);
             };
@@ -99,7 +99,7 @@ final class SavedStreams {
             streamOf(saved.bean).restore(before.getInputStream());
             return true;
         } catch (Throwable failure) {
-            stopAtBreakdown(failure);
+            Failures.requireShared(failure);
             log.error("A rollback is incomplete, because restore() of the bean '{}' has failed.", saved.bean.name(), failure);
             return false;
         }
@@ -112,16 +112,9 @@ final class SavedStreams {
             snapshot.writeTo(bytes);
             return bytes;
         } catch (Throwable failure) {
-            stopAtBreakdown(failure);
+            Failures.requireShared(failure);
             log.error("The snapshot of the bean '{}' has failed during a rollback.", bean.name(), failure);
             return null;
-        }
-    }
-
-    private static void stopAtBreakdown(Throwable failure) {
-        Error breakdown = Breakdown.in(failure);
-        if (breakdown != null) {
-            throw breakdown;
         }
     }
 }

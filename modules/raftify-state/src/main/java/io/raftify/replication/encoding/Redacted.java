@@ -1,6 +1,5 @@
 package io.raftify.replication.encoding;
 
-import io.raftify.replication.encoding.containers.Tracked;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -66,7 +65,7 @@ public final class Redacted {
         StringBuilder place = new StringBuilder();
         for (JacksonException.Reference part : failure.getPath()) {
             Object from = part.from();
-            Class<?> owner = from instanceof Class<?> type ? type : from != null ? Tracked.target(from).getClass() : Map.class;
+            Class<?> owner = from instanceof Class<?> type ? type : from != null ? from.getClass() : Map.class;
             if (part.getPropertyName() == null) {
                 place.append('[').append(part.getIndex()).append(']');
             } else if (Map.class.isAssignableFrom(owner)) {

@@ -1,12 +1,16 @@
 package io.raftify.replication.undo;
 
-/** Tells the failures of the application's code, which all members share, from those of this member. */
-final class Failures {
+/**
+ * Tells the failures of the application's code, which all members share, from those of this member.
+ *
+ * @since 0.1.0
+ */
+public final class Failures {
 
     private Failures() {}
 
     /** Throws the failure again if another member might not have it. */
-    static void requireShared(Throwable failure) {
+    public static void requireShared(Throwable failure) {
         if (failure instanceof LinkageError error) {
             throw error;
         }

@@ -1,6 +1,6 @@
 package io.raftify.replication.undo;
 
-import io.raftify.replication.encoding.containers.WrappedContainer;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ClassModel;
 import java.lang.invoke.SerializedLambda;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ final class KeyOrder {
         if (comparator == null || hasNoFields(comparator)) {
             return true;
         }
-        List<Object> parts = WrappedContainer.inside(comparator, KeyOrder::combinesFunctions);
+        List<Object> parts = Contents.behind(comparator, KeyOrder::combinesFunctions);
         return !parts.isEmpty() && parts.stream().allMatch(KeyOrder::hasNoFields);
     }
 

@@ -6,7 +6,7 @@ import java.util.LinkedList;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.containers.Tracked;
-import io.raftify.replication.encoding.containers.WrappedContainer;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.undo.Layout.Form;
 import java.lang.reflect.Field;
@@ -104,7 +104,7 @@ final class OwnCollections {
     private static @Nullable Object collectionIn(@Nullable Object value) {
         Object collection = value;
         if (value != null && WRAPPERS.containsKey(value.getClass())) {
-            collection = WrappedContainer.inside(value, each -> WRAPPERS.containsKey(each.getClass())).stream()
+            collection = Contents.behind(value, each -> WRAPPERS.containsKey(each.getClass())).stream()
                     .findFirst()
                     .orElse(null);
         }

@@ -1,5 +1,7 @@
 package io.raftify.replication.encoding.containers;
 
+import java.util.function.Predicate;
+import java.util.List;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Array;
 import java.util.Arrays;
@@ -33,6 +35,17 @@ public final class Contents {
         return container instanceof Collection<?> collection
                 ? collection.toArray()
                 : new Object[] {holder(container).get(container)};
+    }
+
+    /**
+     * The objects that the JDK's wrappers hold, in the order of their fields. The container is the first field of each wrapper in {@code
+     * Collections}. The list is empty if a wrapper is not serializable.
+     *
+     * @param isWrapper accepts the objects to look into
+     * @since 0.1.0
+     */
+    public static List<Object> behind(Object wrapper, Predicate<Object> isWrapper) {
+        return WrappedContainer.inside(wrapper, isWrapper);
     }
 
     private static AtomicHolder holder(Object container) {

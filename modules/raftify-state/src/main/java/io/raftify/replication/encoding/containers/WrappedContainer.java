@@ -11,20 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks inside objects of the JDK, whose fields are closed to reflection. Serialization offers the value of a field to {@code
  * replaceObject} before it writes that value. The only method of that value that can run earlier is its {@code writeReplace}.
- *
- * @since 0.1.0
  */
-public final class WrappedContainer {
+final class WrappedContainer {
 
     private WrappedContainer() {}
 
-    /**
-     * The objects that the wrappers hold, in the order of their fields. The container is the first field of each wrapper in {@code
-     * Collections}. The list is empty if a wrapper is not serializable.
-     *
-     * @param isWrapper accepts the objects to look into
-     */
-    public static List<Object> inside(Object wrapper, Predicate<Object> isWrapper) {
+    static List<Object> inside(Object wrapper, Predicate<Object> isWrapper) {
         try (Probe probe = new Probe(isWrapper)) {
             probe.writeObject(wrapper);
             return probe.found;

@@ -2,7 +2,7 @@
  * What raftify knows about the JDK's collections, maps and holders.
  *
  * <p>Entry points: {@code ContainerKind} and {@code AtomicHolder} classify a container; {@code Contents} reads and replaces its elements;
- * {@code Comparators} finds its order; {@code WrappedContainer} looks behind a wrapper, and {@code Tracked} behind a facade.
+ * {@code Comparators} finds its order; {@code Tracked} looks behind a facade.
  */
 @NullMarked
 package io.raftify.replication.encoding.containers;
