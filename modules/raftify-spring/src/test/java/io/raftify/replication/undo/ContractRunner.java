@@ -1,0 +1,141 @@
+package io.raftify.replication.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import junit.framework.TestCase;
+import junit.framework.TestSuite;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs each case of a Guava suite twice. The first run uses plain collections, and shows which ones the case asks for. The second run
+ * finds these in the state, is a command, and ends with a rollback.
+ */
+@NullMarked
+final class ContractRunner {
+
+    private record Request(Function<OwnCollections, ?> field, Consumer<OwnCollections> fill) {}
+
+    private final UndoLog log = new UndoLog();
+    private final List<OwnCollections> beans = new ArrayList<>();
+    private final List<BeanRoot> roots = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private boolean inCommand;
+    private int handedOut;
+    private int passed;
+    private int failedWhenPlain;
+
+    <C extends Collection<String>> C collection(Function<OwnCollections, C> field, String[] elements) {
+        List<String> content = Arrays.asList(elements.clone());
+        return subject(field, collection -> {
+            collection.clear();
+            content.forEach(collection::add);
+        });
+    }
+
+    <M extends Map<String, String>> M map(Function<OwnCollections, M> field, Map.Entry<String, String>[] entries) {
+        List<Map.Entry<String, String>> content = Stream.of(entries)
+                .<Map.Entry<String, String>>map(AbstractMap.SimpleEntry::new)
+                .toList();
+        return subject(field, map -> {
+            map.clear();
+            content.forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+        });
+    }
+
+    private <T> T subject(Function<OwnCollections, T> field, Consumer<T> fill) {
+        if (inCommand) {
+            int number = handedOut++;
+            // This throws where the case expects that the creation fails.
+            fill.accept(field.apply(new OwnCollections()));
+            return field.apply(beans.get(number));
+        }
+        requests.add(new Request(field, bean -> fill.accept(field.apply(bean))));
+        T plain = field.apply(new OwnCollections());
+        fill.accept(plain);
+        return plain;
+    }
+
+    void check(String name, TestSuite suite) {
+        runAll(suite);
+        System.out.println(name + ": " + passed + " cases passed, " + failedWhenPlain + " fail without a facade");
+        assertThat(failures.stream().limit(5)).as("the first of %d failures", failures.size()).isEmpty();
+        assertThat(passed).isGreaterThan(50);
+        assertThat(failedWhenPlain).as("cases that the plain collection fails").isLessThan(passed / 20);
+    }
+
+    private void runAll(TestSuite suite) {
+        for (junit.framework.Test test : Collections.list(suite.tests())) {
+            if (test instanceof TestSuite nested) {
+                runAll(nested);
+            } else {
+                run((TestCase) test);
+            }
+        }
+    }
+
+    private void run(TestCase test) {
+        requests.clear();
+        if (catchThrowable(test::runBare) != null) {
+            failedWhenPlain++;
+            return;
+        }
+        prepareState();
+        List<Picture> before = pictures();
+
+        log.begin();
+        roots.subList(0, requests.size()).forEach(log::saveAll);
+        inCommand = true;
+        handedOut = 0;
+        Throwable failure = catchThrowable(test::runBare);
+        inCommand = false;
+        List<String> problems = log.rollBack();
+
+        List<Picture> after = pictures();
+        Throwable inexact = catchThrowable(() -> {
+            assertThat(problems).isEmpty();
+            for (int i = 0; i < before.size(); i++) {
+                after.get(i).assertRestores(before.get(i), any -> false);
+            }
+        });
+        if (failure == null && inexact == null) {
+            passed++;
+        } else {
+            failures.add(test.getName() + (failure != null ? ": " + failure : " is not rolled back: " + inexact));
+        }
+    }
+
+    private void prepareState() {
+        while (beans.size() < requests.size()) {
+            OwnCollections bean = new OwnCollections();
+            log.guard(bean, List.of());
+            assertThat(bean.unwrapped()).allMatch(Tracked.class::isInstance);
+            beans.add(bean);
+            roots.add(log.rootOf(bean));
+        }
+        for (int i = 0; i < requests.size(); i++) {
+            Request request = requests.get(i);
+            OwnCollections bean = beans.get(i);
+            // A case may ask for content that the collection refuses.
+            Throwable unused = catchThrowable(() -> request.fill().accept(bean));
+        }
+    }
+
+    private List<Picture> pictures() {
+        return IntStream.range(0, requests.size())
+                .mapToObj(i -> Picture.of(requests.get(i).field().apply(beans.get(i))))
+                .toList();
+    }
+}
