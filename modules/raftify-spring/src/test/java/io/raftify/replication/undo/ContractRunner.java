@@ -3,6 +3,7 @@ package io.raftify.replication.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.raftify.replication.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.encoding.containers.Tracked;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -22,8 +23,11 @@ final class LibraryConverters {
     private LibraryConverters() {}
 
     static final class BitSets implements ValueConverter<BitSet, long[]> {
+        static final AtomicInteger CONVERSIONS = new AtomicInteger();
+
         @Override
         public long[] toStored(BitSet bits) {
+            CONVERSIONS.incrementAndGet();
             return bits.toLongArray();
         }
 

@@ -3,6 +3,7 @@ package io.raftify.replication.undo;
 import com.google.common.collect.Multimap;
 import io.raftify.annotation.Derived;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.encoding.containers.Tracked;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
