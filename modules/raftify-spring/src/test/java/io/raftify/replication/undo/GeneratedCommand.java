@@ -46,10 +46,11 @@ record GeneratedCommand(long seed, int number, Turn.Mode mode) {
     /** Takes the steps. The caller then commits or rolls back. */
     void run(World world, Turn turn) {
         List<Integer> fields = fields();
-        turn.repeat(number < 2 ? 16 : 6, () -> world.steps(turn).take(turn.pick(fields)));
+        Choice choice = new WorldSteps(world, turn).choice();
+        turn.repeat(number < 2 ? 16 : 6, () -> choice.take(turn.pick(fields)));
         if (fate() == Fate.ROLLED_BACK && turn.oneIn(2)) {
             turn.becomeReckless();
-            turn.repeat(4, () -> world.steps(turn).take(turn.pick(fields)));
+            turn.repeat(4, () -> choice.take(turn.pick(fields)));
         }
     }
 

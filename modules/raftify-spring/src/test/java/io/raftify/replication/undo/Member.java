@@ -1,6 +1,6 @@
 package io.raftify.replication.undo;
 
-import io.raftify.internal.FormatLevel;
+import io.raftify.member.common.FormatLevel;
 import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;

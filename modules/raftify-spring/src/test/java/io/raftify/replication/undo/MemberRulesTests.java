@@ -19,12 +19,12 @@ class MemberRulesTests {
         @ReplicatedState private BitSet taken = new BitSet();
         @ReplicatedState private int visits;
 
-        @ReplicatedCommand(atomic = true)
+        @ReplicatedCommand(value = "visit", atomic = true)
         public void visit() {
             visits++;
         }
 
-        @ReplicatedCommand(atomic = true)
+        @ReplicatedCommand(value = "take", atomic = true)
         public void take(int seat) {
             taken.set(seat);
         }
@@ -43,7 +43,7 @@ class MemberRulesTests {
     static class Balances {
         @ReplicatedState private long[] balances = {10};
 
-        @ReplicatedCommand(atomic = true)
+        @ReplicatedCommand(value = "withdraw", atomic = true)
         public long withdraw(long amount) {
             balances[0] -= amount;
             if (balances[0] < 0) {

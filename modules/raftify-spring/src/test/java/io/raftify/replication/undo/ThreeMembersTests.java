@@ -35,7 +35,7 @@ class ThreeMembersTests {
 
     static class ReplicatedWorld extends World {
 
-        @ReplicatedCommand(atomic = true)
+        @ReplicatedCommand(value = "run", atomic = true)
         public String run(GeneratedCommand command) {
             String trace = traceOf(command);
             if (command.fate() == Fate.ROLLED_BACK) {
@@ -44,7 +44,7 @@ class ThreeMembersTests {
             return trace;
         }
 
-        @ReplicatedCommand(atomic = false)
+        @ReplicatedCommand(value = "runUntracked", atomic = false)
         public String runUntracked(GeneratedCommand command) {
             return traceOf(command);
         }

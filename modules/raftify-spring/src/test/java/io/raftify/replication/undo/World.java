@@ -118,7 +118,6 @@ class World {
     @ReplicatedState final List<Box<Map<String, Account>>> nestedCaseInsensitive = new ArrayList<>();
     @ReplicatedState final Map<String, List<Account>> multiValue = new LinkedMultiValueMap<>();
     @ReplicatedState final Map<String, Account> evicting = new Shapes.EvictingMap<>();
-    @ReplicatedState final Map<String, Account> accessOrder = new LinkedHashMap<>(16, 0.75f, true);
     @ReplicatedState Box<Map<String, Account>> nestedAccessOrder = new Box<>();
 
     // Keys that change.
@@ -132,10 +131,10 @@ class World {
     @ReplicatedState final NavigableSet<String> ranking = new TreeSet<>(Comparator.comparing(this::scoreOf).thenComparing(Comparator.naturalOrder()));
 
     // Views that are kept between commands.
-    private Set<String> keptKeys = Set.of();
-    private Collection<Account> keptValues = List.of();
-    private Map<String, Account> keptRange = Map.of();
-    private List<Node> keptReadOnly = List.of();
+    Set<String> keptKeys = Set.of();
+    Collection<Account> keptValues = List.of();
+    Map<String, Account> keptRange = Map.of();
+    List<Node> keptReadOnly = List.of();
 
     @PostConstruct
     void keepViews() {
@@ -155,111 +154,5 @@ class World {
                 .flatMap(Collection::stream);
         long views = caseInsensitive.keySet().size() + caseInsensitive.entrySet().size() + multiValue.values().size() + (long) evicting.values().size();
         return views + accounts.mapToLong(account -> account.total() + account.largest().stream().count()).sum();
-    }
-
-    /** One step for each field. */
-    Choice steps(Turn turn) {
-        Choice choice = new Choice(turn);
-        addOwnCollections(choice);
-        addHolders(choice);
-        addConverted(choice);
-        addLibraries(choice, turn);
-        addKeys(choice, turn);
-        return choice.step("keptKeys", new CollectionSteps<>(turn, Shapes.WORD, keptKeys, true)::take)
-                .step("keptValues", new CollectionSteps<>(turn, Account.SHAPE, keptValues, true)::take)
-                .step("keptRange", new MapSteps<>(turn, Shapes.WORD, Account.SHAPE, keptRange, true)::take)
-                .step("keptReadOnly", new CollectionSteps<>(turn, Node.SHAPE, keptReadOnly, true)::take);
-    }
-
-    private void addOwnCollections(Choice choice) {
-        choice.use("arrayList", Shapes.NODES, () -> arrayList)
-                .use("linkedList", Shapes.ACCOUNTS, () -> linkedList)
-                .use("vector", Shapes.ACCOUNTS, () -> vector)
-                .use("stack", Shapes.WORDS, () -> stack)
-                .use("copyOnWriteList", Shapes.ACCOUNT_LIST, () -> copyOnWriteList)
-                .use("arrayDeque", Shapes.NODES, () -> arrayDeque)
-                .use("concurrentQueue", Shapes.ACCOUNTS, () -> concurrentQueue)
-                .use("concurrentDeque", Shapes.WORDS, () -> concurrentDeque)
-                .use("priorityQueue", Shapes.ACCOUNTS, () -> priorityQueue)
-                .use("hashSet", Shapes.WORDS, () -> hashSet)
-                .use("linkedSet", Shapes.WORDS, () -> linkedSet)
-                .use("linkedAccounts", Shapes.ACCOUNTS, () -> linkedAccounts)
-                .use("treeSet", Shapes.ACCOUNTS, () -> treeSet)
-                .use("concurrentSet", Shapes.NODES, () -> concurrentSet)
-                .use("skipListSet", Shapes.WORDS, () -> skipListSet)
-                .use("hashMap", Shapes.NODES_BY_WORD, () -> hashMap)
-                .use("linkedMap", Shapes.ACCOUNTS_BY_WORD, () -> linkedMap)
-                .use("linkedWords", Shapes.WORDS_BY_WORD, () -> linkedWords)
-                .use("treeMap", Shapes.ACCOUNTS_BY_WORD, () -> treeMap)
-                .use("concurrentMap", Shapes.ACCOUNTS_BY_WORD, () -> concurrentMap)
-                .use("skipListMap", Shapes.ACCOUNTS_BY_NODE, () -> skipListMap)
-                .use("synchronizedList", Shapes.ACCOUNTS, () -> synchronizedList)
-                .use("synchronizedMap", Shapes.ACCOUNTS_BY_WORD, () -> synchronizedMap);
-    }
-
-    private void addHolders(Choice choice) {
-        choice.variable("root", Node.SHAPE, () -> root, value -> root = value)
-                .variable("assignable", Shapes.ACCOUNTS, () -> assignable, value -> assignable = value)
-                .use("nestedWords", Shapes.NESTED_WORDS, () -> nestedWords)
-                .use("groups", Shapes.GROUPS, () -> groups)
-                .use("nestedMaps", Shapes.NESTED_MAPS, () -> nestedMaps)
-                .use("nestedGroups", Shapes.NESTED_GROUPS, () -> nestedGroups)
-                .use("notes", Shapes.NOTES, () -> notes)
-                .use("parcels", Shapes.PARCELS, () -> parcels)
-                .variable("optional", Shapes.OPTIONAL, () -> optional, value -> optional = value)
-                .use("reference", Shapes.REFERENCE, () -> reference)
-                .variable("nodeArray", Shapes.NODE_ARRAY, () -> nodeArray, value -> nodeArray = value)
-                .variable("groupArray", Shapes.GROUP_ARRAY, () -> groupArray, value -> groupArray = value)
-                .use("numbers", Shapes.NUMBERS, () -> numbers)
-                .use("counters", Shapes.COUNTERS, () -> counters)
-                .use("byDay", Shapes.BY_DAY, () -> byDay);
-    }
-
-    private void addConverted(Choice choice) {
-        choice.variable("bits", Shapes.BITS, () -> bits, value -> bits = value)
-                .use("dates", Shapes.DATES, () -> dates)
-                .variable("dateArray", Shapes.DATE_ARRAY, () -> dateArray, value -> dateArray = value)
-                .use("documents", Shapes.DOCUMENTS, () -> documents)
-                .use("wrappedDocuments", Shapes.WRAPPED_DOCUMENTS, () -> wrappedDocuments)
-                .use("wrappedBits", Shapes.WRAPPED_BITS, () -> wrappedBits)
-                .use("bitsReference", Shapes.BITS_REFERENCE, () -> bitsReference)
-                .variable("wordMultimap", Shapes.WORD_MULTIMAP, () -> wordMultimap, value -> wordMultimap = value)
-                .variable("accountMultimap", Shapes.ACCOUNT_MULTIMAP, () -> accountMultimap, value -> accountMultimap = value)
-                .variable("dateMultimap", Shapes.DATE_MULTIMAP, () -> dateMultimap, value -> dateMultimap = value)
-                .use("badgeMultimap", Shapes.BADGE_MULTIMAP, () -> badgeMultimap)
-                .use("multimaps", Shapes.MULTIMAPS, () -> multimaps);
-    }
-
-    private void addLibraries(Choice choice, Turn turn) {
-        choice.use("caseInsensitive", Shapes.CASE_INSENSITIVE, () -> caseInsensitive)
-                .use("caseInsensitiveDates", Shapes.CASE_INSENSITIVE_DATES, () -> caseInsensitiveDates)
-                .use("nestedCaseInsensitive", Shapes.NESTED_CASE_INSENSITIVE, () -> nestedCaseInsensitive)
-                .use("multiValue", Shapes.MULTI_VALUE, () -> multiValue)
-                .use("evicting", Shapes.EVICTING, () -> evicting)
-                .use("accessOrder", Shapes.ACCESS_ORDER, () -> accessOrder);
-        if (!turn.needsSnapshots()) {
-            choice.use("nestedAccessOrder", Shapes.NESTED_ACCESS_ORDER, () -> nestedAccessOrder);
-        }
-    }
-
-    private void addKeys(Choice choice, Turn turn) {
-        choice.use("linkedBadges", Shapes.BADGES, () -> linkedBadges)
-                .use("sortedBadges", Shapes.BADGES, () -> sortedBadges)
-                .use("nestedBadges", Shapes.NESTED_BADGES, () -> nestedBadges)
-                .variable("byBadge", Shapes.BY_BADGE, () -> byBadge, value -> byBadge = value)
-                .variable("byList", Shapes.BY_LIST, () -> byList, value -> byList = value)
-                .variable("sets", Shapes.SETS, () -> sets, value -> sets = value)
-                .step("ranking", () -> turn.repeat(3, () -> rank(turn)));
-    }
-
-    /** Changes what the comparator of {@link #ranking} reads. */
-    private void rank(Turn turn) {
-        String player = WordShape.numbered(turn.below(8));
-        if (!turn.isReckless() || turn.oneIn(2)) {
-            turn.see(ranking.remove(player));
-        }
-        scores.put(player, turn.below(5));
-        turn.see(ranking.add(player));
-        turn.see(ranking.first());
     }
 }
