@@ -26,10 +26,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ContractRunner {
 
-    private record Request(Function<OwnCollections, ?> field, Consumer<OwnCollections> fill) {}
+    private record Request(Function<FacadeFields, ?> field, Consumer<FacadeFields> fill) {}
 
     private final UndoLog log = new UndoLog();
-    private final List<OwnCollections> beans = new ArrayList<>();
+    private final List<FacadeFields> beans = new ArrayList<>();
     private final List<BeanRoot> roots = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
@@ -38,7 +38,7 @@ final class ContractRunner {
     private int passed;
     private int failedWhenPlain;
 
-    <C extends Collection<String>> C collection(Function<OwnCollections, C> field, String[] elements) {
+    <C extends Collection<String>> C collection(Function<FacadeFields, C> field, String[] elements) {
         List<String> content = Arrays.asList(elements.clone());
         return subject(field, collection -> {
             collection.clear();
@@ -46,7 +46,7 @@ final class ContractRunner {
         });
     }
 
-    <M extends Map<String, String>> M map(Function<OwnCollections, M> field, Map.Entry<String, String>[] entries) {
+    <M extends Map<String, String>> M map(Function<FacadeFields, M> field, Map.Entry<String, String>[] entries) {
         List<Map.Entry<String, String>> content = Stream.of(entries)
                 .<Map.Entry<String, String>>map(AbstractMap.SimpleEntry::new)
                 .toList();
@@ -56,15 +56,15 @@ final class ContractRunner {
         });
     }
 
-    private <T> T subject(Function<OwnCollections, T> field, Consumer<T> fill) {
+    private <T> T subject(Function<FacadeFields, T> field, Consumer<T> fill) {
         if (inCommand) {
             int number = handedOut++;
             // This throws where the case expects that the creation fails.
-            fill.accept(field.apply(new OwnCollections()));
+            fill.accept(field.apply(new FacadeFields()));
             return field.apply(beans.get(number));
         }
         requests.add(new Request(field, bean -> fill.accept(field.apply(bean))));
-        T plain = field.apply(new OwnCollections());
+        T plain = field.apply(new FacadeFields());
         fill.accept(plain);
         return plain;
     }
@@ -120,7 +120,7 @@ final class ContractRunner {
 
     private void prepareState() {
         while (beans.size() < requests.size()) {
-            OwnCollections bean = new OwnCollections();
+            FacadeFields bean = new FacadeFields();
             log.guard(bean, List.of());
             assertThat(bean.unwrapped()).allMatch(Tracked.class::isInstance);
             beans.add(bean);
@@ -128,7 +128,7 @@ final class ContractRunner {
         }
         for (int i = 0; i < requests.size(); i++) {
             Request request = requests.get(i);
-            OwnCollections bean = beans.get(i);
+            FacadeFields bean = beans.get(i);
             // A case may ask for content that the collection refuses.
             Throwable unused = catchThrowable(() -> request.fill().accept(bean));
         }

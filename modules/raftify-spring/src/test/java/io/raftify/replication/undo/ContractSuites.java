@@ -30,7 +30,7 @@ import java.util.function.Function;
 import junit.framework.TestSuite;
 import org.jspecify.annotations.NullMarked;
 
-/** Builds Guava's suites for the fields of {@link OwnCollections}. */
+/** Builds Guava's suites for the fields of {@link FacadeFields}. */
 @NullMarked
 final class ContractSuites {
 
@@ -42,7 +42,7 @@ final class ContractSuites {
         this.features = features;
     }
 
-    TestSuite list(Function<OwnCollections, List<String>> field) {
+    TestSuite list(Function<FacadeFields, List<String>> field) {
         return ListTestSuiteBuilder.using(new TestStringListGenerator() {
                     @Override
                     protected List<String> create(String[] elements) {
@@ -55,7 +55,7 @@ final class ContractSuites {
                 .createTestSuite();
     }
 
-    TestSuite queue(Function<OwnCollections, Queue<String>> field) {
+    TestSuite queue(Function<FacadeFields, Queue<String>> field) {
         return QueueTestSuiteBuilder.using(new TestStringQueueGenerator() {
                     @Override
                     protected Queue<String> create(String[] elements) {
@@ -68,7 +68,7 @@ final class ContractSuites {
                 .createTestSuite();
     }
 
-    TestSuite set(Function<OwnCollections, Set<String>> field) {
+    TestSuite set(Function<FacadeFields, Set<String>> field) {
         return SetTestSuiteBuilder.using(new TestStringSetGenerator() {
                     @Override
                     protected Set<String> create(String[] elements) {
@@ -81,7 +81,7 @@ final class ContractSuites {
                 .createTestSuite();
     }
 
-    TestSuite navigableSet(Function<OwnCollections, NavigableSet<String>> field) {
+    TestSuite navigableSet(Function<FacadeFields, NavigableSet<String>> field) {
         return NavigableSetTestSuiteBuilder.using(new TestStringSortedSetGenerator() {
                     @Override
                     protected SortedSet<String> create(String[] elements) {
@@ -94,19 +94,19 @@ final class ContractSuites {
                 .createTestSuite();
     }
 
-    TestSuite map(Function<OwnCollections, Map<String, String>> field) {
+    TestSuite map(Function<FacadeFields, Map<String, String>> field) {
         return mapSuite(MapTestSuiteBuilder.using(maps(field)));
     }
 
-    TestSuite concurrentMap(Function<OwnCollections, Map<String, String>> field) {
+    TestSuite concurrentMap(Function<FacadeFields, Map<String, String>> field) {
         return mapSuite(ConcurrentMapTestSuiteBuilder.using(maps(field)));
     }
 
-    TestSuite navigableMap(Function<OwnCollections, NavigableMap<String, String>> field) {
+    TestSuite navigableMap(Function<FacadeFields, NavigableMap<String, String>> field) {
         return mapSuite(NavigableMapTestSuiteBuilder.using(sortedMaps(field)));
     }
 
-    TestSuite concurrentNavigableMap(Function<OwnCollections, NavigableMap<String, String>> field) {
+    TestSuite concurrentNavigableMap(Function<FacadeFields, NavigableMap<String, String>> field) {
         return mapSuite(ConcurrentNavigableMapTestSuiteBuilder.using(sortedMaps(field)));
     }
 
@@ -117,7 +117,7 @@ final class ContractSuites {
                 .createTestSuite();
     }
 
-    private TestStringMapGenerator maps(Function<OwnCollections, Map<String, String>> field) {
+    private TestStringMapGenerator maps(Function<FacadeFields, Map<String, String>> field) {
         return new TestStringMapGenerator() {
             @Override
             protected Map<String, String> create(Map.Entry<String, String>[] entries) {
@@ -126,7 +126,7 @@ final class ContractSuites {
         };
     }
 
-    private TestStringSortedMapGenerator sortedMaps(Function<OwnCollections, NavigableMap<String, String>> field) {
+    private TestStringSortedMapGenerator sortedMaps(Function<FacadeFields, NavigableMap<String, String>> field) {
         return new TestStringSortedMapGenerator() {
             @Override
             protected SortedMap<String, String> create(Map.Entry<String, String>[] entries) {

@@ -28,8 +28,8 @@ class FacadeClassesTests {
     private static final List<String> VIEWS = List.of("keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap",
             "descendingSet", "headSet", "tailSet", "headMap", "tailMap", "subList", "reversed", "sequencedKeySet", "sequencedValues", "sequencedEntrySet");
 
-    private final OwnCollections plain = new OwnCollections();
-    private final OwnCollections guarded = new OwnCollections();
+    private final FacadeFields plain = new FacadeFields();
+    private final FacadeFields guarded = new FacadeFields();
 
     FacadeClassesTests() {
         new UndoLog().guard(guarded, List.of());

@@ -17,7 +17,7 @@ final class WorldSteps {
     /** One step for each field. */
     Choice choice() {
         Choice choice = new Choice(turn);
-        addOwnCollections(choice);
+        addFacadeFields(choice);
         addHolders(choice);
         addConverted(choice);
         addLibraries(choice);
@@ -28,7 +28,7 @@ final class WorldSteps {
                 .step("keptReadOnly", new CollectionSteps<>(turn, Node.SHAPE, world.keptReadOnly, true)::take);
     }
 
-    private void addOwnCollections(Choice choice) {
+    private void addFacadeFields(Choice choice) {
         choice.use("arrayList", Shapes.NODES, () -> world.arrayList)
                 .use("linkedList", Shapes.ACCOUNTS, () -> world.linkedList)
                 .use("vector", Shapes.ACCOUNTS, () -> world.vector)

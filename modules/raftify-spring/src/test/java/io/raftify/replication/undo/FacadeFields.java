@@ -31,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 /** A bean with one field for each collection that can have a facade. */
 @SuppressWarnings("JdkObsolete")
 @NullMarked
-final class OwnCollections {
+final class FacadeFields {
 
     @ReplicatedState final List<String> arrayList = new ArrayList<>();
     @ReplicatedState final LinkedList<String> linkedList = new LinkedList<>();
