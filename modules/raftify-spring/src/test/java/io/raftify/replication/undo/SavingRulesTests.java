@@ -12,7 +12,6 @@ import io.raftify.replication.undo.MutableKeys.Badge;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.util.LinkedCaseInsensitiveMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One example for each rule by which objects are saved and restored. */
 @ExtendWith(WithConverters.class)
-@SuppressWarnings("JavaUtilDate")
 @NullMarked
 class SavingRulesTests {
 
@@ -98,11 +99,11 @@ class SavingRulesTests {
         }
     }
 
-    static final class Dated {
-        @ReplicatedState Date due = new Date(1);
-        @ReplicatedState Date untouched = new Date(2);
-        @ReplicatedState final List<Parcel<Date>> parcels = new ArrayList<>();
-        @ReplicatedState final Map<String, Date> byName = new HashMap<>();
+    static final class Documents {
+        @ReplicatedState JsonNode shared = JsonMapper.shared().createObjectNode();
+        @ReplicatedState JsonNode untouched = JsonMapper.shared().createObjectNode();
+        @ReplicatedState final List<Parcel<JsonNode>> parcels = new ArrayList<>();
+        @ReplicatedState final Map<String, JsonNode> byName = new HashMap<>();
     }
 
     static final class League {
@@ -137,16 +138,16 @@ class SavingRulesTests {
 
     @Test
     void aChangedConvertedValueIsReplacedInEachHolderAndAnUntouchedOneStays() {
-        Logged<Dated> logged = new Logged<>(new Dated(), dated -> {
-            dated.parcels.add(new Parcel<>(1, dated.due));
-            dated.byName.put("due", dated.due);
+        Logged<Documents> logged = new Logged<>(new Documents(), documents -> {
+            documents.parcels.add(new Parcel<>(1, documents.shared));
+            documents.byName.put("shared", documents.shared);
         });
-        Date due = logged.bean.due;
-        Date untouched = logged.bean.untouched;
+        JsonNode shared = logged.bean.shared;
+        JsonNode untouched = logged.bean.untouched;
 
-        logged.assertRollsBack(dated -> dated.due.setTime(9), Date.class::isInstance);
+        logged.assertRollsBack(documents -> ((ObjectNode) documents.shared).put("paid", true), JsonNode.class::isInstance);
 
-        assertThat(logged.bean.due).isNotSameAs(due).isSameAs(logged.bean.byName.get("due")).isSameAs(logged.bean.parcels.get(0).content());
+        assertThat(logged.bean.shared).isNotSameAs(shared).isSameAs(logged.bean.byName.get("shared")).isSameAs(logged.bean.parcels.get(0).content());
         assertThat(logged.bean.untouched).isSameAs(untouched);
     }
 
