@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 
-/** A bean with one field for each collection that can have a facade. */
+/** A bean with one field for each collection that can have a facade, and a priority queue, which is saved whole. */
 @SuppressWarnings("JdkObsolete")
 @NullMarked
 final class FacadeFields {
@@ -58,7 +58,7 @@ final class FacadeFields {
 
     /** The fields that hold a facade without a wrapper. */
     List<Object> unwrapped() {
-        return List.of(arrayList, linkedList, vector, stack, copyOnWriteList, arrayDeque, concurrentQueue, concurrentDeque, priorityQueue,
+        return List.of(arrayList, linkedList, vector, stack, copyOnWriteList, arrayDeque, concurrentQueue, concurrentDeque,
                 hashSet, linkedSet, treeSet, concurrentSet, skipListSet, hashMap, linkedMap, treeMap, concurrentMap, skipListMap);
     }
 }
