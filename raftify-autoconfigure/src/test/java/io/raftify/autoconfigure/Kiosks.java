@@ -65,13 +65,13 @@ final class Kiosks {
             return new Total(258);
         }
 
-        @ReplicatedCommand("kiosk.charge")
+        @ReplicatedCommand(value = "kiosk.charge", atomic = false)
         public void charge(@IdempotencyKey String order) {
             calls++;
             throw new Declined(30);
         }
 
-        @ReplicatedCommand("kiosk.refund")
+        @ReplicatedCommand(value = "kiosk.refund", atomic = false)
         public void refund(@IdempotencyKey String order) {
             calls++;
             throw new IllegalStateException("No refunds");
@@ -83,7 +83,7 @@ final class Kiosks {
             return new Stamp(30, System.nanoTime());
         }
 
-        @ReplicatedCommand("kiosk.open")
+        @ReplicatedCommand(value = "kiosk.open", atomic = false)
         public void open(@IdempotencyKey String order) {
             calls++;
             throw new Closed(System.nanoTime());
@@ -133,14 +133,14 @@ final class Kiosks {
         }
 
         @Override
-        @ReplicatedCommand("kiosk.charge")
+        @ReplicatedCommand(value = "kiosk.charge", atomic = false)
         public void charge(@IdempotencyKey String order) {
             calls++;
             throw new Declined(38);
         }
 
         @Override
-        @ReplicatedCommand("kiosk.refund")
+        @ReplicatedCommand(value = "kiosk.refund", atomic = false)
         public void refund(@IdempotencyKey String order) {
             calls++;
             throw new UnsupportedOperationException("No refunds");

@@ -61,7 +61,9 @@ class RemovedPropertiesTests {
         "raftify.proposal.giveUpAfter, 10s, GIVE_UP_AFTER",
         "raftify.proposal.give_up_after, PT30S, GIVE_UP_AFTER",
         "RAFTIFY_PROPOSAL_GIVEUPAFTER, 2m, GIVE_UP_AFTER",
-        "RAFTIFY_PROPOSAL_GIVE_UP_AFTER, 2m, GIVE_UP_AFTER"
+        "RAFTIFY_PROPOSAL_GIVE_UP_AFTER, 2m, GIVE_UP_AFTER",
+        "raftify.proposal.atomic, false, ATOMIC",
+        "RAFTIFY_PROPOSAL_ATOMIC, off, ATOMIC"
     })
     void failsWithAndWithoutSpringBoot(String name, String value, RemovedProperty removed, CapturedOutput output) {
         assertRefused(() -> boot(environment(name, value), NO_MEMBER), removed, value.strip());

@@ -94,7 +94,7 @@ final class Shops {
             return cents;
         }
 
-        @ReplicatedCommand("shop.raise")
+        @ReplicatedCommand(value = "shop.raise", atomic = false)
         public void raise(int cents) {
             price += cents;
         }
@@ -143,7 +143,7 @@ final class Shops {
         int raises;
 
         @Override
-        @ReplicatedCommand("shop.raise")
+        @ReplicatedCommand(value = "shop.raise", atomic = false)
         public void raise(int cents) {
             price += cents;
             raises++;

@@ -149,7 +149,7 @@ class OperatorCommandsTests {
             member.addName();
             member.addName();
 
-            assertThat(member.succeeds("upgrade").out()).contains("Nothing changed", "above 4");
+            assertThat(member.succeeds("upgrade").out()).contains("Nothing changed", "above 5");
             member.succeeds("backup", backup);
         }
         DataDirectories.succeeds("restore", backup, directory.resolve("new"));
@@ -157,7 +157,7 @@ class OperatorCommandsTests {
             RaftHealthIndicator health = member.context().getBean(RaftHealthIndicator.class);
             assertThat(health.health().getDetails().get("restored")).asString().contains("raftify recover");
             assertThat(member.succeeds("status").out())
-                    .contains("level 4", "raftify recover")
+                    .contains("level 5", "raftify recover")
                     .doesNotContain("pending");
             member.succeeds("recover", "--keep=n1");
             assertThat(health.health().getDetails()).doesNotContainKey("restored");

@@ -212,7 +212,7 @@ class SecurityTests {
             count++;
         }
 
-        @ReplicatedCommand("inside")
+        @ReplicatedCommand(value = "inside", atomic = false)
         public void inside() {
             count++;
             throw new AccessDeniedException("denied");

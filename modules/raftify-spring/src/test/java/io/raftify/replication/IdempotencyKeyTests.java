@@ -182,7 +182,7 @@ class IdempotencyKeyTests extends CallSuite {
         @ReplicatedState
         private int attempts;
 
-        @ReplicatedCommand("shop.order")
+        @ReplicatedCommand(value = "shop.order", atomic = false)
         public String order(String article, int amount, @IdempotencyKey @Nullable UUID key) {
             attempts++;
             if (amount == 0) {

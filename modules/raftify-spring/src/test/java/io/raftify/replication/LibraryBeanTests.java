@@ -180,6 +180,7 @@ class LibraryBeanTests {
             assertThatThrownBy(() -> remote.command("latch.lock", "", "")).hasMessageContaining("no command");
             assertThatThrownBy(() -> remote.query("latch.isLocked", "")).hasMessageContaining("no query");
 
+            context.getBean(SingleMemberNode.class).setFormatLevel(4);
             context.getBean(Latch.class).lock();
             assertThat(ReplicationTestSupport.commands(context.getBean(SingleMemberNode.class)))
                     .map(CommandEnvelope::getAtomic)

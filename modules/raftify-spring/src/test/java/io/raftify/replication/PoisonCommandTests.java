@@ -290,7 +290,7 @@ class PoisonCommandTests {
             return drawers + " " + order + " " + count + " " + label;
         }
 
-        @ReplicatedCommand("cabinet.count-and-throw")
+        @ReplicatedCommand(value = "cabinet.count-and-throw", atomic = false)
         public void countAndThrow() {
             count++;
             throw new IllegalStateException("counted");

@@ -503,7 +503,7 @@ class ReplicatedCallsTests extends CallSuite {
             return amounts;
         }
 
-        @ReplicatedCommand("stock.take")
+        @ReplicatedCommand(value = "stock.take", atomic = false)
         public int take(String item, int amount) {
             attempts++;
             if (amounts.getOrDefault(item, 0) < amount) {

@@ -12,7 +12,6 @@ import io.raftify.testnode.SingleMemberNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -21,16 +20,17 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class RollbackPolicyTests {
 
-    private static final String NOTICE = "threw an exception and is not atomic";
+    private static final String ALL_ATOMIC = "raftify.proposal.atomic=true";
 
     private static ApplicationContextRunner member(boolean atomic) {
-        return context(Counter.class).withPropertyValues("raftify.proposal.atomic=" + atomic);
+        return atomic ? context(Counter.class).withPropertyValues(ALL_ATOMIC) : context(Counter.class);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void proposersSettingDecidesOnEveryMember(boolean atomic, CapturedOutput output) {
+    void proposersSettingDecidesOnEveryMemberBelowLevel5(boolean atomic) {
         member(atomic).run(proposer -> {
+            proposer.getBean(SingleMemberNode.class).setFormatLevel(4);
             assertThatThrownBy(proposer.getBean(Counter.class)::incrementAndThrow)
                     .hasMessage("declined");
             assertThat(proposer.getBean(Counter.class).count()).isEqualTo(atomic ? 0 : 1);
@@ -42,27 +42,22 @@ class RollbackPolicyTests {
                 assertThat(other.getBean(Counter.class).count()).isEqualTo(atomic ? 0 : 1);
             });
         });
-        assertThat(output).doesNotContain(NOTICE);
     }
 
     @Test
-    void firstExceptionWithoutARollbackNamesTheProperty(CapturedOutput output) {
-        context(Counter.class).run(context -> {
-            Counter counter = context.getBean(Counter.class);
-            assertThatThrownBy(counter::incrementAndThrow).hasMessage("declined");
-            assertThatThrownBy(counter::incrementAndThrow).hasMessage("declined");
-            assertThat(counter.count()).isEqualTo(2);
-        });
-        assertThat(output.getAll()).containsOnlyOnce(NOTICE).contains("raftify.proposal.atomic=true");
-        assertThat(output.getAll()).contains("before changing anything, you need to do nothing");
+    void propertyContradictsAtomicFalse() {
+        context(Keeping.class)
+                .withPropertyValues(ALL_ATOMIC)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("incrementAndThrow", ALL_ATOMIC, "remove atomic = false"));
+        context(Keeping.class).run(context -> assertThat(context).hasNotFailed());
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, has no effect on new commands", "false, is deprecated"})
-    void rollbackAttributeIsReportedAtStartup(boolean atomic, String warning, CapturedOutput output) {
+    @Test
+    void rollbackAttributeIsReportedAtStartup(CapturedOutput output) {
         context(OptingOut.class)
-                .withPropertyValues("raftify.proposal.atomic=" + atomic)
-                .run(context -> assertThat(output).contains(".large " + warning, "raftify.proposal.atomic=true"));
+                .run(context -> assertThat(output).contains(".large has no effect on new commands", "atomic = false"));
     }
 
     static class Counter {
@@ -79,6 +74,12 @@ class RollbackPolicyTests {
         public int count() {
             return count;
         }
+    }
+
+    static class Keeping extends Counter {
+        @Override
+        @ReplicatedCommand(value = "increment", atomic = false)
+        public void incrementAndThrow() {}
     }
 
     static class OptingOut extends Counter {

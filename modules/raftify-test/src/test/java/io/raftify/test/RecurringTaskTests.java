@@ -64,7 +64,7 @@ class RecurringTaskTests {
             days.add(day);
         }
 
-        @ReplicatedTimer(value = "bank.sweep", fixedRate = "1h")
+        @ReplicatedTimer(value = "bank.sweep", fixedRate = "1h", atomic = false)
         void sweep() {
             sweeps++;
             throw new IllegalStateException("The sweep has failed.");

@@ -105,7 +105,7 @@ class ReplicatedBeanSliceTests {
             return ++count;
         }
 
-        @ReplicatedCommand("counter.count-up-to")
+        @ReplicatedCommand(value = "counter.count-up-to", atomic = false)
         public void countUpTo(int most) {
             while (count < most) {
                 count++;

@@ -49,7 +49,7 @@ class ReplayedDataTests {
             await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> timers.task("orders.expire").pending() == 1
                             && timers.earliest("orders.deliver", 2).stream().allMatch(row -> row.failures() > 0));
-            assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(5);
         }
 
         assertReplays(work.resolve("n1"), List.of("pending", "expired"), OtherBeans.class);

@@ -3,8 +3,10 @@ package io.raftify.replication.journal;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.Formerly;
@@ -40,6 +42,8 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 @Tag("extended")
 class JournalChecksTests {
+
+    private static final String ALL_ATOMIC = "raftify.proposal.atomic=true";
 
     @Component("notes")
     static class Notes extends Journal<String> {}
@@ -200,7 +204,7 @@ class JournalChecksTests {
             super(notes);
         }
 
-        @ReplicatedCommand("desk.unfit")
+        @ReplicatedCommand(value = "desk.unfit", atomic = false)
         public void unfit(CommandContext context) {
             List.of("a", "b").forEach(note -> notes.add(note, context));
         }
@@ -211,7 +215,7 @@ class JournalChecksTests {
             super(notes);
         }
 
-        @ReplicatedCommand("desk.unfit")
+        @ReplicatedCommand(value = "desk.unfit", atomic = false)
         public void unfit(CommandContext context) {
             write("a", context);
         }
@@ -222,7 +226,7 @@ class JournalChecksTests {
             super(notes);
         }
 
-        @ReplicatedTimer("desk.unfit")
+        @ReplicatedTimer(value = "desk.unfit", atomic = false)
         public void unfit(String key, CommandContext context) {
             notes.add(key, context);
         }
@@ -233,7 +237,7 @@ class JournalChecksTests {
             super(notes);
         }
 
-        @ReplicatedCommand("desk.unfit")
+        @ReplicatedCommand(value = "desk.unfit", atomic = false)
         public boolean unfit(Position to, CommandContext context) {
             return notes.continueAfter(Position.START, to, to.number(), context);
         }
@@ -241,15 +245,56 @@ class JournalChecksTests {
 
     @ParameterizedTest
     @ValueSource(classes = {DirectDesk.class, NestingDesk.class, TimerDesk.class, AdoptingDesk.class})
-    void startRefusesAnOutermostCommandThatDoesNotDeclareThatItIsAtomic(Class<?> desk) {
-        for (boolean byProperty : List.of(false, true)) {
-            context(Notes.class, Receiver.class, desk)
-                    .withPropertyValues("raftify.proposal.atomic=" + byProperty)
-                    .run(context -> assertThat(context)
-                            .getFailure()
-                            .hasMessageContainingAll("unfit", "Add atomic = true")
-                            .hasMessageNotContaining("count"));
+    void startRefusesAnOutermostCommandThatIsNotAtomic(Class<?> desk) {
+        context(Notes.class, Receiver.class, desk)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("unfit", "Remove atomic = false")
+                        .hasMessageNotContaining("count"));
+    }
+
+    static class DefaultDesk extends Desk {
+        DefaultDesk(Notes notes) {
+            super(notes);
         }
+
+        @ReplicatedCommand("desk.default")
+        public void countAndNote(@Nullable CommandContext context) {
+            count();
+            notes.add("a", context);
+        }
+    }
+
+    @Test
+    void commandThatIsAtomicByDefaultIsNotProposedBelowLevel5() {
+        context(Notes.class, Receiver.class, DefaultDesk.class).run(context -> {
+            DefaultDesk desk = context.getBean(DefaultDesk.class);
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            node.setFormatLevel(4);
+
+            assertThatThrownBy(() -> desk.countAndNote(null))
+                    .isInstanceOf(UnsupportedCommandException.class)
+                    .hasMessageContainingAll("'desk.default'", "atomic = true", "raftify upgrade");
+            assertThat(desk.written()).isZero();
+            desk.count();
+            desk.write("stated", null);
+
+            node.setFormatLevel(5);
+            desk.countAndNote(null);
+            assertThat(context.getBean(Notes.class).lastNumber()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void propertyLetsSuchACommandRunBelowLevel5() {
+        context(Notes.class, Receiver.class, DefaultDesk.class)
+                .withPropertyValues(ALL_ATOMIC)
+                .run(context -> {
+                    context.getBean(SingleMemberNode.class).setFormatLevel(4);
+                    context.getBean(DefaultDesk.class).countAndNote(null);
+
+                    assertThat(context.getBean(Notes.class).lastNumber()).isEqualTo(1);
+                });
     }
 
     abstract static class Counter {
@@ -286,7 +331,7 @@ class JournalChecksTests {
 
     static class SilentCounter extends Counter {
 
-        @ReplicatedCommand("silent.next")
+        @ReplicatedCommand(value = "silent.next", atomic = false)
         public void next(CommandContext context) {
             increment(context);
         }
@@ -300,7 +345,7 @@ class JournalChecksTests {
             super(notes);
         }
 
-        @ReplicatedCommand("desk.reviewed")
+        @ReplicatedCommand(value = "desk.reviewed", atomic = false)
         @Deterministic(value = "No caller passes a note.", ignore = Deterministic.Kind.ATOMIC)
         public void reviewed(List<String> none, CommandContext context) {
             none.forEach(note -> write(note, context));
@@ -333,6 +378,7 @@ class JournalChecksTests {
     @Test
     void callThatTheAnalysisCannotSeeThrowsUnlessItsEntryIsAtomic() {
         context(Notes.class, Receiver.class, ReflectingDesk.class).run(context -> {
+            context.getBean(SingleMemberNode.class).setFormatLevel(4);
             ReflectingDesk desk = context.getBean(ReflectingDesk.class);
 
             assertThatIllegalStateException()
@@ -350,16 +396,18 @@ class JournalChecksTests {
     @ValueSource(booleans = {true, false})
     void flagOfTheEntryDecidesWhateverTheApplyingMemberIsToldToDo(boolean entryIsAtomic) {
         context(Notes.class, OptionalReceivers.class, ReflectingDesk.class)
-                .withPropertyValues("raftify.proposal.atomic=" + entryIsAtomic)
+                .withPropertyValues("raftify.proposal.atomic=" + (entryIsAtomic ? "true" : ""))
                 .run(proposer -> {
+                    proposer.getBean(SingleMemberNode.class).setFormatLevel(4);
                     var unused = catchThrowable(
                             () -> proposer.getBean(ReflectingDesk.class).hidden(null));
                     byte[] entry =
                             proposer.getBean(SingleMemberNode.class).entries().get(0);
 
                     context(Notes.class, OptionalReceivers.class, ReflectingDesk.class)
-                            .withPropertyValues("raftify.proposal.atomic=" + !entryIsAtomic)
+                            .withPropertyValues("raftify.proposal.atomic=" + (entryIsAtomic ? "" : "true"))
                             .run(other -> {
+                                other.getBean(SingleMemberNode.class).setFormatLevel(4);
                                 other.getBean(SingleMemberNode.class)
                                         .arrives(entry)
                                         .join();

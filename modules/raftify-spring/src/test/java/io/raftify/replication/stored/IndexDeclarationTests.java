@@ -225,6 +225,8 @@ class IndexDeclarationTests {
     @Test
     void indexIsDeclaredWhileTheBeanIsCreated() {
         context(KeyOrderTests.Counter.class).withBean("shop", Varied.class).run(context -> {
+            // Only entries below level 5 have a rollback scope.
+            context.getBean(SingleMemberNode.class).setFormatLevel(4);
             Varied shop = context.getBean(Varied.class);
             assertThat(shop.find("ann")).containsExactly(1L, 1L, 1L, 7L);
             shop.place(2, "ann");

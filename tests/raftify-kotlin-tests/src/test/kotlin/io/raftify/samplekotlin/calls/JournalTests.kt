@@ -38,7 +38,7 @@ class JournalTests {
         @ReplicatedState
         private var deposits = 0
 
-        @ReplicatedCommand("bank.deposit")
+        @ReplicatedCommand("bank.deposit", atomic = false)
         fun deposit(accounts: List<String>, context: CommandContext? = null) {
             deposits++
             accounts.forEach { postings.add(Posting(it, 1), context) }
@@ -75,7 +75,7 @@ class JournalTests {
     @Test
     fun `start refuses a command that adds entries and is not atomic`() {
         memberWith(Postings::class, CarelessBank::class, Receiver::class).run { context ->
-            assertThat(context.startupFailure).hasMessageContaining("Add atomic = true")
+            assertThat(context.startupFailure).hasMessageContaining("Remove atomic = false")
         }
     }
 }

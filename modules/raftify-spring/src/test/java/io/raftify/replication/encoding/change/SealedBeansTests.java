@@ -137,6 +137,8 @@ class SealedBeansTests {
     @Test
     void sharedObjectsAndCyclesSurviveRollbackAndRestore() {
         context(Machine.class, Unrelated.class).run(context -> {
+            // Only entries below level 5 have a rollback scope.
+            node(context).setFormatLevel(4);
             Machine machine = context.getBean(Machine.class);
             machine.assemble();
             byte[] snapshot = node(context).writeSnapshot();
