@@ -7,7 +7,6 @@ import io.raftify.asm.tree.AnnotationNode;
 import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.Instructions;
 import io.raftify.replication.bytecode.UnknownReachException;
-import io.raftify.replication.support.Declarations;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -38,10 +37,11 @@ public final class StatedAtomic {
     /**
      * Looks at the nearest declaration of the command, and at those in interfaces. A class overrides the annotations of its superclasses.
      *
+     * @param declarations the command's method and those that it overrides, nearest first
      * @throws UnknownReachException if a class file cannot be read
      */
-    public boolean isStated(Method command, Class<?> bean) {
-        List<Method> places = Declarations.of(command, bean).stream()
+    public boolean isStated(List<Method> declarations) {
+        List<Method> places = declarations.stream()
                 .filter(place -> annotationsOf(place).findAny().isPresent())
                 .toList();
         return places.stream()

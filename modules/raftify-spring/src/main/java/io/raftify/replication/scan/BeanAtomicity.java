@@ -1,5 +1,6 @@
 package io.raftify.replication.scan;
 
+import io.raftify.replication.support.Declarations;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.analysis.Application.Atomicity;
@@ -64,7 +65,7 @@ final class BeanAtomicity {
             return Atomicity.KEEPS;
         }
         try {
-            if (stated.isStated(method, bean.type())) {
+            if (stated.isStated(Declarations.of(method, bean.type()))) {
                 return Atomicity.DECLARED;
             }
             fromLevel5.add(method);
