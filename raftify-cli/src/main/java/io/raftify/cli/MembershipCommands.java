@@ -47,6 +47,7 @@ final class MembershipCommands {
                 }
                 if (status.has("format")) {
                     table.row("format", format(status.path("format")));
+                    keptChanges(status.path("format")).forEach(command -> table.row("keeps changes", command));
                 }
                 if (!status.path("deployment").path("builds").isEmpty()) {
                     table.row("build", build(status, text(status, "nodeId")));
@@ -193,12 +194,16 @@ final class MembershipCommands {
             name = "upgrade",
             description = "Raises the cluster's format level. Releases without that level can then no longer run.")
     static final class Upgrade extends Subcommand {
+
+        @Option(names = "--confirm", description = "Accepts the rollback of the listed commands without asking.")
+        private boolean confirm;
+
         @Override
         void run(Raftify cli) {
             Retry.untilDone(
                     cli,
                     "upgrade",
-                    Map.of(),
+                    reviewKeptChanges(cli) || confirm ? Map.of("confirm", true) : Map.of(),
                     (status, retried) -> cli.out()
                             .println(
                                     retried || status.path("changed").asBoolean(true)
@@ -207,6 +212,27 @@ final class MembershipCommands {
                                                             cli.member().get("").path("format")) + "."
                                             : nothingChanged(status)));
         }
+
+        /** Returns whether the operator has confirmed a list. The member checks the list again, so it refuses one that is new. */
+        private boolean reviewKeptChanges(Raftify cli) {
+            JsonNode format = cli.member().get("").path("format");
+            List<String> commands = keptChanges(format);
+            if (commands.isEmpty() || !format.path("upgradePending").asBoolean(false)) {
+                return false;
+            }
+            cli.err().println("At format level 5, an exception undoes the changes of a command. These may rely on keeping them:");
+            commands.forEach(command -> cli.err().println("  - " + command));
+            cli.err().println("Declare each with atomic = false to keep its changes, or confirm the rollback.");
+            cli.err().flush();
+            if (!confirm && !RecoveryCommands.typed(cli, "Type confirm to continue: ").equals("confirm")) {
+                throw new Failure(Failure.REFUSED, "Not confirmed, so nothing changed. In a script, pass --confirm.");
+            }
+            return true;
+        }
+    }
+
+    private static List<String> keptChanges(JsonNode format) {
+        return format.path("keptChanges").valueStream().map(JsonNode::asString).toList();
     }
 
     private static String format(JsonNode format) {

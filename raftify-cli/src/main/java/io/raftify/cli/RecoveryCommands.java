@@ -188,7 +188,7 @@ final class RecoveryCommands {
         }
     }
 
-    private static String typed(Raftify cli, String question) {
+    static String typed(Raftify cli, String question) {
         cli.out().print(question);
         cli.out().flush();
         Scanner answers = new Scanner(System.in, Charset.defaultCharset());

@@ -67,7 +67,7 @@ public abstract class LoneNode implements RaftNode {
 
     @Override
     public FormatStatus formatStatus() {
-        return new FormatStatus(formatLevel(), formatLevel(), false, List.of());
+        return new FormatStatus(formatLevel(), formatLevel(), false, List.of(), List.of());
     }
 
     @Override
@@ -224,7 +224,7 @@ public abstract class LoneNode implements RaftNode {
     }
 
     @Override
-    public CompletableFuture<Boolean> upgradeFormat(Duration timeout) {
+    public CompletableFuture<Boolean> upgradeFormat(Duration timeout, boolean confirmed) {
         return CompletableFuture.failedFuture(unsupported());
     }
 

@@ -3,6 +3,7 @@ package io.raftify.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.coordination.Lease;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
@@ -106,17 +107,19 @@ class StoredTablesDataTests {
         Path baseline = recording.directory();
         String beans = DataRecorder.beansOption(recording.level());
         List<String> effects = Files.readAllLines(baseline.resolve("effects.txt"));
+        int highest = FormatFeature.highestLevel();
         Path members = work.resolve("members");
         Path backup = work.resolve("backup.zip");
         Archives.extract(baseline.resolve("members.zip"), members);
         try (LocalCluster cluster = new LocalCluster(members)) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(
-                    id, LocalCluster.MEMBERS, DataRecorder.opening(recording.level(), beans, Courier.UNAVAILABLE)));
+                    id, LocalCluster.MEMBERS, beans, Courier.UNAVAILABLE, "--raftify.format.max-level=" + highest));
             assertThat(DataRecorder.awaitAttempts(cluster)).isEqualTo(effects);
             RaftNode node = cluster.node("n1");
             PendingTimers timers = cluster.context("n1").getBean(PendingTimers.class);
             await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-                node.upgradeFormat(LocalCluster.TIMEOUT).join();
+                node.upgradeFormat(LocalCluster.TIMEOUT, true).join();
+                assertThat(node.formatLevel()).isEqualTo(highest);
                 // Only rows on disk can be retried, and only once they have failed there.
                 assertThat(timers.retry("orders.deliver", "logged")).isTrue();
             });
@@ -130,7 +133,7 @@ class StoredTablesDataTests {
         try (LocalCluster cluster = new LocalCluster(members)) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, beans));
             assertWhole(cluster, LocalCluster.MEMBERS, baseline, recording.level());
-            assertThat(cluster.node("n3").formatLevel()).isEqualTo(4);
+            assertThat(cluster.node("n3").formatLevel()).isEqualTo(highest);
         }
 
         Path restored = work.resolve("restored/n1");
@@ -144,7 +147,7 @@ class StoredTablesDataTests {
             cluster.start("n1", LocalCluster.MEMBERS, beans);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertWhole(cluster, List.of("n1"), baseline, recording.level());
-            assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(highest);
         }
     }
 
@@ -160,6 +163,7 @@ class StoredTablesDataTests {
         try (LocalCluster cluster = new LocalCluster(work.resolve("members"))) {
             LocalCluster.MEMBERS.forEach(id -> cluster.start(id, LocalCluster.MEMBERS, options));
             assertWhole(cluster, LocalCluster.MEMBERS, baseline, level);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         }
 
         Archives.extract(baseline.resolve("backup.zip"), work.resolve("restored/n1"));
@@ -167,6 +171,7 @@ class StoredTablesDataTests {
             cluster.start("n1", LocalCluster.MEMBERS, options);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertWhole(cluster, List.of("n1"), baseline, level);
+            assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         }
     }
 
@@ -216,7 +221,6 @@ class StoredTablesDataTests {
             }
         }
         StoredDataTests.assertOnlyNewKeysAreApplied(cluster.ledger("n1"), recorded);
-        assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         assertFeaturesContinue(
                 cluster.context("n1").getBean(Features.class),
                 cluster.context("n1").getBean(Orders.class),

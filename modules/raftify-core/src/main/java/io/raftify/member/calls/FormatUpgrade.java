@@ -1,5 +1,8 @@
 package io.raftify.member.calls;
 
+import java.util.LinkedHashMap;
+import io.raftify.member.peers.Announcements;
+import io.raftify.internal.KeptChangesPart;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.ExactlyOnce;
@@ -38,6 +41,7 @@ public final class FormatUpgrade {
     private final LevelFloor floor;
     private final Members members;
     private final PeerWatch peers;
+    private final Announcements announcements;
 
     private volatile boolean leading;
     private volatile long leadingSince;
@@ -54,6 +58,7 @@ public final class FormatUpgrade {
         this.floor = floor;
         this.members = peers.members();
         this.peers = peers.watch();
+        this.announcements = peers.announcements();
     }
 
     public int level() {
@@ -126,7 +131,24 @@ public final class FormatUpgrade {
         List<String> waitingFor = members.others().stream()
                 .filter(peer -> pending && offeredBy(peer) < offered)
                 .toList();
-        return new FormatStatus(level, offered, pending, waitingFor);
+        return new FormatStatus(level, offered, pending, waitingFor, decided ? keptChanges() : List.of());
+    }
+
+    /** The members may run different builds, so a line that only other members have names them. */
+    private List<String> keptChanges() {
+        if (FormatFeature.ATOMIC_BY_DEFAULT.isOn(level())) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>(KeptChangesPart.read(announcements.own(KeptChangesPart.NAME)));
+        Map<String, List<String>> peersByLine = new LinkedHashMap<>();
+        for (String peer : members.others()) {
+            for (String line : KeptChangesPart.read(announcements.announced(peer, KeptChangesPart.NAME))) {
+                peersByLine.computeIfAbsent(line, first -> new ArrayList<>()).add(peer);
+            }
+        }
+        lines.forEach(peersByLine::remove);
+        peersByLine.forEach((line, having) -> lines.add("on " + String.join(", ", having) + ": " + line));
+        return lines;
     }
 
     /** Says what the cluster lacks while an upgrade is pending; null if none is. */
@@ -140,7 +162,10 @@ public final class FormatUpgrade {
                         ? "Every member supports level " + status.supported()
                         : "Not known to support level " + status.supported() + " yet: "
                                 + String.join(", ", status.waitingFor()))
-                + ". Run 'raftify upgrade' once you no longer need to roll back.";
+                + ". Run 'raftify upgrade' once you no longer need to roll back."
+                + (status.keptChanges().isEmpty()
+                        ? ""
+                        : " First review the commands that 'raftify status' lists, because level 5 undoes their changes after an exception.");
     }
 
     /** Logs changes of the status. Called by one thread, once the member has caught up. */
@@ -157,8 +182,12 @@ public final class FormatUpgrade {
         }
     }
 
-    /** Completes with false if no member offers a higher level. */
-    CompletableFuture<Boolean> upgrade(Calls calls, Reads reads, Duration timeout) {
+    /**
+     * Completes with false if no member offers a higher level.
+     *
+     * @param confirmed whether the operator accepts the {@linkplain FormatStatus#keptChanges() listed commands}
+     */
+    CompletableFuture<Boolean> upgrade(Calls calls, Reads reads, Duration timeout, boolean confirmed) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         CompletableFuture<?> unused = reads.readIndex(timeout)
@@ -167,7 +196,7 @@ public final class FormatUpgrade {
                             "Format level not raised: the current level cannot be confirmed. " + failure.getMessage());
                 })
                 .thenCompose(index -> survey(deadline))
-                .thenCompose(offers -> raise(calls, reads, offers, deadline))
+                .thenCompose(offers -> raise(calls, reads, offers, deadline, confirmed))
                 .handle((raised, failure) ->
                         failure == null ? result.complete(raised) : result.completeExceptionally(failure.getCause()));
         return result;
@@ -190,7 +219,7 @@ public final class FormatUpgrade {
                 });
     }
 
-    private CompletableFuture<Boolean> raise(Calls calls, Reads reads, Map<String, Integer> offers, long deadline) {
+    private CompletableFuture<Boolean> raise(Calls calls, Reads reads, Map<String, Integer> offers, long deadline, boolean confirmed) {
         int level = level();
         if (Collections.max(offers.values()) <= level) {
             return CompletableFuture.completedFuture(false);
@@ -198,6 +227,9 @@ public final class FormatUpgrade {
         int target = Collections.min(offers.values());
         if (target <= level) {
             throw rejection(offers, level);
+        }
+        if (!confirmed && FormatFeature.ATOMIC_BY_DEFAULT.isOn(target)) {
+            requireNoKeptChanges();
         }
         // The entry has no command and so no result; the read tells whether it was applied.
         return calls.raiseFormatLevel(target, state.hasTablesInHeap(), remaining(deadline))
@@ -210,6 +242,17 @@ public final class FormatUpgrade {
                     }
                     return true;
                 }));
+    }
+
+    /** The survey has just renewed the announcement of each member. */
+    private void requireNoKeptChanges() {
+        List<String> commands = keptChanges();
+        if (!commands.isEmpty()) {
+            throw new ProposalRejectedException("Format level not raised: at level 5, an exception undoes the changes of a command."
+                    + " These commands and timers may rely on keeping them:\n  - " + String.join("\n  - ", commands)
+                    + "\nDeclare each with atomic = false to keep its changes. To accept the rollback of all that are listed,"
+                    + " run 'raftify upgrade --confirm'.");
+        }
     }
 
     private static ProposalRejectedException rejection(Map<String, Integer> offers, int level) {

@@ -7,6 +7,7 @@ import io.raftify.member.consensus.Consensus;
 /** The parts that track the other members. */
 public record PeerParts(
         Members members,
+        Announcements announcements,
         DiskIdentity identity,
         ClusterTime time,
         ClockWarnings clockWarnings,
@@ -63,6 +64,6 @@ public record PeerParts(
                 consensus,
                 () -> Math.max(apply.engineApplied(consensus), apply.applied().known()));
         return new PeerParts(
-                members, identity, time, clockWarnings, incompatible, watch, backlog, retention, replication, probe);
+                members, announcements, identity, time, clockWarnings, incompatible, watch, backlog, retention, replication, probe);
     }
 }

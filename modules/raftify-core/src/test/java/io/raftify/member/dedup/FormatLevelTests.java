@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.internal.KeptChangesPart;
 import com.google.protobuf.ByteString;
 import io.raftify.member.Ledger;
 import io.raftify.member.TestCluster;
@@ -36,7 +37,7 @@ class FormatLevelTests {
             cluster.follower().write("first");
             cluster.awaitAgreement("first");
             for (TestCluster.Member member : cluster.running()) {
-                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(5, 5, false, List.of()));
+                assertThat(member.node.formatStatus()).isEqualTo(new FormatStatus(5, 5, false, List.of(), List.of()));
                 assertThat(member.logged()).allMatch(entry -> entry.isEmpty() || entry.contains("first"));
             }
             assertThat(cluster.follower().node.upgradeFormat(DEADLINE).join()).isFalse();
@@ -62,7 +63,7 @@ class FormatLevelTests {
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"))::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"), List.of())::equals);
             assertThat(n2.node.operatorWarnings().get("upgradePending"))
                     .contains("format level 4, so it lacks these features: atomic by default.", "level 5 yet: n3", "raftify upgrade");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 4"));
@@ -70,7 +71,7 @@ class FormatLevelTests {
             assertRejected(n2, "n3 does not answer");
 
             cluster.beforeStart(member -> {}).start("n3");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of())::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
             n2.write("deployed");
             restartAll(cluster);
             cluster.follower().write("restarted");
@@ -92,6 +93,29 @@ class FormatLevelTests {
 
     @Test
     @Tag("slow")
+    void keptChangesOfAnyMemberNeedAConfirmation(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.of(3, directory)
+                .beforeStart(member -> member.node.limitFormatLevel(4))
+                .startAll()) {
+            cluster.leader().write("old");
+            restartAll(cluster.beforeStart(member -> {}));
+            TestCluster.Member n1 = cluster.member("n1");
+            await().atMost(DEADLINE)
+                    .until(n1.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
+
+            cluster.member("n3").node.announce(KeptChangesPart.NAME, KeptChangesPart.write(List.of("a", "b")));
+            assertRejected(n1, "on n3: b");
+            n1.node.announce(KeptChangesPart.NAME, KeptChangesPart.write(List.of("a")));
+            assertThat(n1.node.formatStatus().keptChanges()).containsExactly("a", "on n3: b");
+            assertThat(n1.node.operatorWarnings().get("upgradePending")).contains("First review the commands");
+
+            assertThat(n1.node.upgradeFormat(DEADLINE, true).join()).isTrue();
+            assertThat(n1.node.formatStatus()).isEqualTo(new FormatStatus(5, 5, false, List.of(), List.of()));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void memberLimitedToALevelHoldsTheClusterThere(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory)
                 .withHighestLevel(6)
@@ -100,9 +124,9 @@ class FormatLevelTests {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 5"));
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"))::equals);
+            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"), List.of())::equals);
             await().atMost(DEADLINE)
-                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(5, 5, false, List.of())::equals);
+                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(5, 5, false, List.of(), List.of())::equals);
 
             cluster.stop("n3");
             cluster.beforeStart(member -> {}).start("n3");

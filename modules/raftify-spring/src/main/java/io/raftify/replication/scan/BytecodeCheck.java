@@ -36,9 +36,11 @@ final class BytecodeCheck {
     private final Consumer<String> skipped;
 
     private final ApplicationAnalysis analysis;
+    private final KeptChangesList keptChanges;
 
     /** @param skipped receives the warning for each check that cannot be made */
-    BytecodeCheck(ApplicationAnalysis analysis, Consumer<String> skipped) {
+    BytecodeCheck(ApplicationAnalysis analysis, KeptChangesList keptChanges, Consumer<String> skipped) {
+        this.keptChanges = keptChanges;
         this.skipped = skipped;
         this.analysis = analysis;
     }
@@ -125,6 +127,7 @@ final class BytecodeCheck {
     }
 
     private void skip(CheckedBean bean, String cause, String action) {
+        keptChanges.unread(bean, cause);
         skipped.accept("Replicated bean '" + bean.name()
                 + "' is not checked for calls past its proxy and for what could make members differ,"
                 + " since its class files cannot be read: " + cause + ". " + action);
