@@ -1,6 +1,7 @@
 package io.raftify.replication.apply;
 
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.analysis.InnerCommands;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.events.EventQueue;
 import io.raftify.replication.model.ReplicatedBean;
@@ -20,6 +21,8 @@ public final class CommandEffects {
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
+    private @Nullable InnerCommands innerCommands;
+    private @Nullable InnerFailure innerFailure;
     private CborCommandCodec.ResultCheck resultCheck = CborCommandCodec.ResultCheck.EXACT;
 
     void begin(ReplicatedMethod command, boolean atomic, TimerAccess access) {
@@ -34,6 +37,30 @@ public final class CommandEffects {
     /** Whether the log entry says that the outermost command is atomic, whatever this build declares. */
     public boolean isAtomic() {
         return Objects.requireNonNull(running).atomic();
+    }
+
+    /** From now on, the exception of an inner command can fail the outermost one. */
+    void watchInnerCommands(InnerCommands rule) {
+        innerCommands = rule;
+    }
+
+    /** Notes that a command which was called through a proxy has ended with an exception. */
+    public void innerCommandThrew(ReplicatedMethod inner, Throwable thrown) {
+        if (innerCommands != null && innerFailure == null) {
+            innerFailure = innerCommands
+                    .mayHaveLeftChanges(keyOf(command()), keyOf(inner), thrown)
+                    .map(reason -> new InnerFailure(command(), inner, thrown, reason))
+                    .orElse(null);
+        }
+    }
+
+    private static InnerCommands.Key keyOf(ReplicatedMethod command) {
+        return new InnerCommands.Key(command.beanClass(), command.method());
+    }
+
+    /** The first exception of an inner command that the outermost one must not survive; null if there is none. */
+    @Nullable InnerFailure innerFailure() {
+        return innerFailure;
     }
 
     TimerChanges timers() {
