@@ -31,8 +31,7 @@ final class CopiedBeansSearch extends CommandReach {
         super(beans, command, listener -> new CallGraph(files, listener));
     }
 
-    /** Throws {@link UnknownReachException} if the command may reach any bean. */
-    static Result of(Object target, ReplicatedMethod method, List<BeanFootprint> beans, ClassFiles files) {
+    static Result find(Object target, ReplicatedMethod method, List<BeanFootprint> beans, ClassFiles files) {
         CopiedBeansSearch search = new CopiedBeansSearch(beans, files, method);
         search.begin(target, method);
         int before;

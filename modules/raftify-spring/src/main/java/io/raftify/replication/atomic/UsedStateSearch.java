@@ -53,7 +53,7 @@ final class UsedStateSearch extends CommandReach {
     }
 
     /** Throws {@link UnknownReachException} if the command may use anything. */
-    static UsedState of(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
+    static UsedState find(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
         UsedStateSearch search = new UsedStateSearch(beans, files, command);
         search.begin(bean.target(), command);
         search.code.complete();

@@ -1,5 +1,7 @@
 package io.raftify.replication.undo;
 
+import java.util.Map;
+import java.util.Queue;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Spliterator;
@@ -41,8 +43,15 @@ abstract class CollectionWatcher extends Watcher {
     void beforeContainsAll(Collection<?> elements) {}
 
     @Precedes({"removeAll", "retainAll"})
-    void beforeBulkRemoval(Collection<?> elements) {
+    @Nullable Collection<?> beforeBulkRemoval(@Nullable Collection<?> elements) {
         saveContent();
+        return elements == null ? null : new BulkArgument(elements, element -> element, this::beforeSearchIn);
+    }
+
+    /** Precedes the search for an element in the argument of a bulk removal. The argument may hold a queue's facade. */
+    final @Nullable Object beforeSearchIn(@Nullable Object element) {
+        saveContent();
+        return element instanceof Queue || element instanceof Map.Entry ? shown(element) : element;
     }
 
     @Precedes("removeIf")

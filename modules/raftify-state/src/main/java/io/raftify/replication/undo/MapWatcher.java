@@ -1,5 +1,8 @@
 package io.raftify.replication.undo;
 
+import java.util.Iterator;
+import java.util.AbstractSet;
+import java.util.Collection;
 import io.raftify.replication.encoding.containers.Tracked;
 import java.util.AbstractMap;
 import java.util.Map;
@@ -148,12 +151,22 @@ final class MapWatcher extends Watcher {
     }
 
     private Map<?, ?> noting(Map<?, ?> entries) {
-        Set<?> noted = new NotingElements(entries.entrySet(), this::beforePutOf, this::saveContent);
-        return new AbstractMap<@Nullable Object, @Nullable Object>() {
+        Collection<?> noted = new BulkArgument(entries.entrySet(), this::beforePutOf, entry -> entry);
+        return new AbstractMap<Object, Object>() {
             @Override
-            @SuppressWarnings("unchecked")
-            public Set<Map.Entry<@Nullable Object, @Nullable Object>> entrySet() {
-                return (Set<Map.Entry<@Nullable Object, @Nullable Object>>) noted;
+            public Set<Map.Entry<Object, Object>> entrySet() {
+                return new AbstractSet<>() {
+                    @Override
+                    public int size() {
+                        return noted.size();
+                    }
+
+                    @Override
+                    @SuppressWarnings("unchecked")
+                    public Iterator<Map.Entry<Object, Object>> iterator() {
+                        return (Iterator<Map.Entry<Object, Object>>) noted.iterator();
+                    }
+                };
             }
         };
     }

@@ -15,4 +15,7 @@ import java.lang.annotation.Target;
 @interface Precedes {
 
     String[] value();
+
+    /** Whether the hook also runs outside commands. */
+    boolean always() default false;
 }

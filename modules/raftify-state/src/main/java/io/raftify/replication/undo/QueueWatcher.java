@@ -42,7 +42,7 @@ final class QueueWatcher extends CollectionWatcher {
     }
 
     /** The queues differ in what they do with a null among the elements, and with themselves as the argument. */
-    @Precedes("addAll")
+    @Precedes(value = "addAll", always = true)
     @SuppressWarnings("ReferenceEquality")
     @Nullable Collection<?> beforeAddAll(@Nullable Collection<?> elements) {
         if (elements == null) {

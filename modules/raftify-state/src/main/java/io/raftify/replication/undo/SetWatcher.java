@@ -75,17 +75,12 @@ final class SetWatcher extends KeyedWatcher {
             beforeUnknownMethod();
             return elements;
         }
-        return elements == null ? null : new NotingElements(elements, this::beforeAdd, this::saveContent);
+        return elements == null ? null : new BulkArgument(elements, this::beforeAdd, this::beforeSearchIn);
     }
 
-    /** With a large argument, the JDK loops over the set instead. */
     @Precedes("removeAll")
     @Nullable Collection<?> beforeRemoveAll(@Nullable Collection<?> elements) {
-        if (elements == null || elements.size() >= Kinds.keysOf(guard.target).size()) {
-            saveContent();
-            return elements;
-        }
-        return new NotingElements(elements, this::beforeRemove, this::saveContent);
+        return elements == null ? null : new BulkArgument(elements, this::beforeRemove, this::beforeSearchIn);
     }
 
     @Replaces

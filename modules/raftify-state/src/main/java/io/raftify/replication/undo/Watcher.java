@@ -17,7 +17,11 @@ abstract class Watcher {
         this.guard = guard;
     }
 
-    final boolean isActive() {
+    final boolean isInCommand() {
+        return guard.log.isRunningHere();
+    }
+
+    private boolean isActive() {
         return guard.watched() != null;
     }
 
@@ -73,7 +77,7 @@ abstract class Watcher {
     void beforeHarmlessCall() {}
 
     /** A queue equals only itself. */
-    @Precedes("equals")
+    @Precedes(value = "equals", always = true)
     @Nullable Object beforeEquals(@Nullable Object other) {
         return Tracked.targetOrNull(other);
     }
