@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step visits the entries after the position in the map's order, and ends well within the size limit of a command. Other commands
  * run between the steps, so an entry that they add is visited only if it is after the position. Pass the same map, or the same view of
- * it, to every step of a job. If the function throws, the job fails at that entry and the exception propagates.
+ * it, to every step of a job. If the function throws, the step is rolled back, the job fails and the exception propagates.
  *
  * <p>A step ends after 1,000 entries, or after it has read and written 4 MiB.
  *

@@ -87,8 +87,8 @@ public final class BulkImport {
     }
 
     /**
-     * Runs the action for those items of the batch that are not imported yet, as many as fit one step. If the action throws, the job
-     * fails at that item and the exception propagates.
+     * Runs the action for those items of the batch that are not imported yet, as many as fit one step. If the action throws, the step
+     * is rolled back, the job fails and the exception propagates.
      */
     public <T> BulkProgress accept(Batch<T> batch, Consumer<? super T> action) {
         if (batch.offset() == 0 && batch.items().isEmpty() && job.start(batch.job())) {

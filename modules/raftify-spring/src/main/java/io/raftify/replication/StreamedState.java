@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The bytes go to the disk as they are written and come from there as they are read: a snapshot does not hold them in memory,
  * and there may be as many as the disk has room for. They are part of the persistent format, so begin them with a version
- * of your own. An atomic command that can reach the bean first copies all of them into the heap.
+ * of your own. An atomic command that can change this state first calls {@link #snapshot}. If that command throws, the
+ * bytes are written into the heap and restored.
  *
  * <pre>{@code
  * @Component
@@ -37,7 +38,7 @@ public interface StreamedState {
 
     /**
      * Fixes the state as it is now. Called on the bean itself while no command runs, and all wait until it returns: make it
-     * quick, and leave the writing to what is returned. That is called at most once, on another thread, while further
+     * quick, and leave the writing to what is returned. That is called at most once, usually on another thread, while further
      * commands change the bean.
      */
     StateSnapshot snapshot();

@@ -213,6 +213,11 @@ public final class Footprint {
                 || fixed.keySet().stream().anyMatch(other.fixed::containsKey);
     }
 
+    /** Like {@link #overlaps}, without the containers of final fields. */
+    boolean sharesKindWith(Footprint other) {
+        return !Collections.disjoint(replaceable, other.replaceable);
+    }
+
     /** Whether only final fields can refer to the container. */
     boolean isFixed(Object container) {
         return fixed.containsKey(container) && !replaceable.contains(fixed.get(container));

@@ -7,7 +7,6 @@ import io.raftify.replication.undo.Failures;
 import io.raftify.replication.state.StreamedPart;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +39,10 @@ final class SavedStreams {
 
     SavedStreams(CostlySaves costs) {
         this.costs = costs;
+    }
+
+    boolean has(ReplicatedBean bean) {
+        return byBean.containsKey(bean.name());
     }
 
     void save(ReplicatedBean bean, ReplicatedMethod command) {
@@ -85,15 +88,11 @@ final class SavedStreams {
         return problems;
     }
 
-    /** An unchanged state is left alone, so that a wider reach cannot make {@code restore} fail on one member. */
+    /** Even unchanged bytes need a restore, which may rebuild an index of the replicated fields. */
     private static boolean restore(Saved saved) {
         FastByteArrayOutputStream before = bytesOf(saved.snapshot, saved.bean);
         if (before == null) {
             return !saved.entered;
-        }
-        FastByteArrayOutputStream now = bytesOf(snapshotOf(saved.bean), saved.bean);
-        if (now != null && Arrays.equals(before.toByteArrayUnsafe(), now.toByteArrayUnsafe())) {
-            return true;
         }
         try {
             streamOf(saved.bean).restore(before.getInputStream());

@@ -21,7 +21,9 @@ public final class BeanRoot {
         /** Only by reading the field. */
         FIELD,
         /** Also by a reference that was taken before the start. */
-        ALIAS
+        ALIAS,
+        /** By references to any of its parts, as an index outside the replicated fields has them. */
+        PARTS
     }
 
     final Object bean;
