@@ -8,8 +8,8 @@ final class Headroom {
 
     private static final int FRAMES_FOR_A_WRITE = 12;
 
-    /** At least 50 KiB, and less than half of the smallest default stack. */
-    private static final int FRAMES_FOR_MUCH = 600;
+    /** About 25 KiB once it is compiled, and three times that before. It must fit a stack of 256 KiB. */
+    private static final int FRAMES_FOR_MUCH = 200;
 
     /** Keeps the compiler from removing the computation. Races do not matter. */
     private static long sink;

@@ -30,10 +30,18 @@ abstract class Watcher {
         return isActive() ? guard.log.handOut(element, guard.origin) : element;
     }
 
-    final Map.@Nullable Entry<@Nullable Object, @Nullable Object> handOutEntry(Map.@Nullable Entry<?, ?> entry) {
-        return entry == null
-                ? null
-                : new AbstractMap.SimpleImmutableEntry<>(handOut(entry.getKey()), handOut(entry.getValue()));
+    /** Takes an unmodifiable entry, which the map may have lost. */
+    final Map.@Nullable Entry<?, ?> handOutEntry(Map.@Nullable Entry<@Nullable Object, @Nullable Object> entry) {
+        if (entry == null) {
+            return null;
+        }
+        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(handOut(entry.getKey()), handOut(entry.getValue())) {
+            @Override
+            public @Nullable Object setValue(@Nullable Object value) {
+                // The JDK's entries refuse that with different messages.
+                return entry.setValue(value);
+            }
+        };
     }
 
     /** Precedes each moment at which the collection gets a value of the command. Returns what it stores. */
