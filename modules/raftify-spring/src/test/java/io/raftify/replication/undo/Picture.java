@@ -99,7 +99,7 @@ final class Picture {
             lines.add(part.path() + " is also at " + first);
             return;
         }
-        lines.add(part.path() + " is a " + value.getClass().getSimpleName());
+        lines.add(part.path() + " is a " + (value instanceof World ? World.class : value.getClass()).getSimpleName());
         partsOf(value).forEach(each -> pending.add(new Part(part.path() + each.path(), each.value())));
     }
 
