@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,9 @@ class FacadeClassesTests {
 
     private static Stream<Class<?>> castsOf(Object view) {
         return Stream.<Class<?>>concat(Stream.of(view.getClass()), ClassUtils.getAllInterfacesAsSet(view).stream())
-                .filter(type -> Modifier.isPublic(type.getModifiers()) && type != Cloneable.class);
+                .filter(type -> Modifier.isPublic(type.getModifiers()) && type != Cloneable.class)
+                // No facade can extend this class.
+                .filter(type -> type != ConcurrentHashMap.KeySetView.class);
     }
 
     private static Map<String, Object> viewsOf(Object collection) {

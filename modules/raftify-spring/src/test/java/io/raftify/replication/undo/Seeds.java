@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs a check for a series of seeds. {@code -Draftify.test.seed} sets the first, and {@code -Draftify.rounds} their number. */
@@ -14,14 +14,14 @@ final class Seeds {
 
     private Seeds() {}
 
-    static void check(int rounds, Consumer<Long> check) {
+    static void check(int rounds, ThrowingConsumer<Long> check) {
         long first = Long.getLong("raftify.test.seed", 1);
         int count = Integer.getInteger("raftify.rounds", rounds);
         System.out.println("-Draftify.test.seed=" + first + " -Draftify.rounds=" + count);
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < first + count; seed++) {
             long current = seed;
-            Throwable failure = catchThrowable(() -> check.accept(current));
+            Throwable failure = catchThrowable(() -> check.acceptThrows(current));
             if (failure != null) {
                 System.out.println("Seed " + seed + " failed:");
                 failure.printStackTrace(System.out);

@@ -63,18 +63,27 @@ class ThreeMembersTests {
 
     @Test
     void membersAgreeAfterRollbacksRestoresAndQueries() {
-        Seeds.check(TestRounds.of(2, 6), ThreeMembersTests::check);
+        check(TestRounds.of(3, 10));
     }
 
     @Test
     @Tag("slow")
     void membersAgreeInManyWorlds() {
-        Seeds.check(150, ThreeMembersTests::check);
+        check(300);
     }
 
-    private static void check(long seed) {
+    private static void check(int worlds) {
         Class<ReplicatedWorld> type = ReplicatedWorld.class;
-        Member.run(type, leader -> Member.run(type, restoring -> Member.run(type, queried -> compare(seed, leader, restoring, queried))));
+        Member.run(type, leader -> Member.run(type, restoring -> Member.run(type, queried -> {
+            // A start takes seconds, so each world begins with a restore of the initial state instead.
+            byte[] initial = leader.node().writeSnapshot();
+            Seeds.check(worlds, seed -> {
+                for (Member<ReplicatedWorld> member : List.of(leader, restoring, queried)) {
+                    member.node().restore(initial);
+                }
+                compare(seed, leader, restoring, queried);
+            });
+        })));
     }
 
     private static void compare(long seed, Member<ReplicatedWorld> leader, Member<ReplicatedWorld> restoring, Member<ReplicatedWorld> queried) throws IOException {
