@@ -259,6 +259,17 @@ class AtomicByDefaultTests {
         });
     }
 
+    @ParameterizedTest
+    @MethodSource("declarations")
+    void onlyACommandThatStatesNothingIsListedForTheUpgrade(Class<? extends Counter> bean, int atomicFrom) {
+        context(bean).run(context -> {
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+
+            assertThat(KeptChangesPart.read(node.announced(node.status().nodeId(), KeptChangesPart.NAME)))
+                    .hasSize(atomicFrom == 5 ? 1 : 0);
+        });
+    }
+
     @Test
     void longListOfKeptChangesEndsWithACount() {
         List<String> commands = IntStream.range(0, 1_500)

@@ -4,6 +4,8 @@ import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.raftify.replication.model.BeanCatalog;
+import io.raftify.internal.KeptChangesPart;
 import io.raftify.replication.SelfCallingBeans.*;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayInputStream;
@@ -168,6 +170,21 @@ class SelfInvocationTests {
 
         started(new OtherClassFiles((short) 999));
         assertThat(output.getAll()).contains("since its class files cannot be read: Unsupported class file");
+    }
+
+    @Test
+    void unreadableCommandIsAtomicAtEveryLevelAndListedForTheUpgrade(CapturedOutput output) {
+        OtherClassFiles loader = new OtherClassFiles(null);
+        context(loader.load(SelfCallingAlone.class)).withClassLoader(loader).run(context -> {
+            BeanCatalog catalog = context.getBean(ReplicatedBeans.class).parts().catalog;
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+
+            assertThat(catalog.commands()).isNotEmpty().allMatch(catalog::isAlwaysAtomic);
+            assertThat(KeptChangesPart.read(node.announced(node.status().nodeId(), KeptChangesPart.NAME)))
+                    .hasSameSizeAs(catalog.commands())
+                    .allMatch(line -> line.contains("its code could not be"));
+        });
+        assertThat(output).contains("is atomic below format level 5 too");
     }
 
     private static void started(OtherClassFiles loader) {

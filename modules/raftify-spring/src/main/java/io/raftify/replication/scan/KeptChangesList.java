@@ -1,5 +1,7 @@
 package io.raftify.replication.scan;
 
+import java.util.stream.Collectors;
+import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.Application.Atomicity;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class KeptChangesList {
 
+    private static final int SHOWN_CAUSES = 5;
+
     private final Map<Class<?>, String> unreadBeans = new HashMap<>();
 
     /** A command whose code is unknown may keep its changes on purpose too. */
@@ -28,12 +32,13 @@ final class KeptChangesList {
     }
 
     /**
-     * Returns one line for each command, sorted.
+     * Returns one line for each command, sorted. A last line names other code that could not be read.
      *
-     * @param found the reason for each command that the analysis has found
+     * @param analysis has followed the code of the beans
      */
     List<String> lines(
-            Collection<ReplicatedBean> beans, Map<CheckedBean, Application.Bean> scanned, Map<Method, String> found) {
+            Collection<ReplicatedBean> beans, Map<CheckedBean, Application.Bean> scanned, ApplicationAnalysis analysis) {
+        Map<Method, String> found = analysis.keptChanges();
         List<String> lines = new ArrayList<>();
         for (ReplicatedBean bean : beans) {
             Map<Method, Atomicity> atomicity = Objects.requireNonNull(
@@ -47,6 +52,11 @@ final class KeptChangesList {
             }
         }
         Collections.sort(lines);
+        if (!analysis.unread().isEmpty()
+                && beans.stream().anyMatch(bean -> !bean.atomicFromLevel5().isEmpty())) {
+            lines.add("any command that runs code which could not be read: "
+                    + analysis.unread().stream().limit(SHOWN_CAUSES).collect(Collectors.joining("; ")));
+        }
         return lines;
     }
 
