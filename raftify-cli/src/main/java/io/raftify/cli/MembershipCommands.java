@@ -220,11 +220,15 @@ final class MembershipCommands {
             if (commands.isEmpty() || !format.path("upgradePending").asBoolean(false)) {
                 return false;
             }
-            cli.err().println("At format level 5, an exception undoes the changes of a command. These may rely on keeping them:");
+            cli.err()
+                    .println(
+                            "At format level 5, an exception undoes the changes of a command. These may rely on keeping them:");
             commands.forEach(command -> cli.err().println("  - " + command));
             cli.err().println("Declare each with atomic = false to keep its changes, or confirm the rollback.");
             cli.err().flush();
-            if (!confirm && !RecoveryCommands.typed(cli, "Type confirm to continue: ").equals("confirm")) {
+            if (!confirm
+                    && !RecoveryCommands.typed(cli, "Type confirm to continue: ")
+                            .equals("confirm")) {
                 throw new Failure(Failure.REFUSED, "Not confirmed, so nothing changed. In a script, pass --confirm.");
             }
             return true;

@@ -67,7 +67,8 @@ class UpgradeTests {
     void listedCommandNeedsAConfirmation() throws Exception {
         try (WebMember member = atLevel4(Logins.class)) {
             RaftNode node = member.context().getBean(RaftNode.class);
-            assertThat(member.succeeds("status").out()).contains("keeps changes", "'logins.attempt'", "UpgradeTests.java:");
+            assertThat(member.succeeds("status").out())
+                    .contains("keeps changes", "'logins.attempt'", "UpgradeTests.java:");
 
             Run unconfirmed = upgradeTyping("", member);
             assertThat(unconfirmed.exitCode()).isEqualTo(Failure.REFUSED);

@@ -12,7 +12,8 @@ import java.util.List;
  * @param keptChanges the commands and timers of all members that may rely on keeping their changes after an exception, each with its
  *     reason. Format level 5 undoes those changes. Empty from that level on
  */
-public record FormatStatus(int level, int supported, boolean upgradePending, List<String> waitingFor, List<String> keptChanges) {
+public record FormatStatus(
+        int level, int supported, boolean upgradePending, List<String> waitingFor, List<String> keptChanges) {
 
     public FormatStatus {
         waitingFor = List.copyOf(waitingFor);

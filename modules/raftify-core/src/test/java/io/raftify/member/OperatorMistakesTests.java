@@ -207,8 +207,7 @@ class OperatorMistakesTests {
     void newMemberIsToldHowToJoinAndNeedsTheFormatLevel() {
         try (LoggedWarnings identity = new LoggedWarnings(DiskIdentity.class);
                 LoggedWarnings transport = new LoggedWarnings(GrpcMemberTransport.class);
-                TestCluster cluster =
-                        TestCluster.of(1, directory).startAll()) {
+                TestCluster cluster = TestCluster.of(1, directory).startAll()) {
             cluster.leader().write("first");
             cluster.leader().node.upgradeFormat(DEADLINE).join();
             cluster.list("n2");

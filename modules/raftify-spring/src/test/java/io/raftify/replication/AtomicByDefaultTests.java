@@ -212,7 +212,8 @@ class AtomicByDefaultTests {
     void timerFollowsTheSameRules(String name, boolean belowLevel5, boolean atLevel5) {
         context(Timers.class).run(context -> {
             BeanCatalog catalog = context.getBean(ReplicatedBeans.class).parts().catalog;
-            ReplicatedMethod timer = Objects.requireNonNull(catalog.command(name)).method();
+            ReplicatedMethod timer =
+                    Objects.requireNonNull(catalog.command(name)).method();
 
             assertThat(catalog.isAlwaysAtomic(timer)).isEqualTo(belowLevel5);
             assertThat(timer.atomic()).isEqualTo(atLevel5);

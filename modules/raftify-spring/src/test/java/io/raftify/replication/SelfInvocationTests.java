@@ -4,9 +4,9 @@ import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.raftify.replication.model.BeanCatalog;
 import io.raftify.internal.KeptChangesPart;
 import io.raftify.replication.SelfCallingBeans.*;
+import io.raftify.replication.model.BeanCatalog;
 import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

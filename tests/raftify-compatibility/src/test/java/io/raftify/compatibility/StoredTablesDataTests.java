@@ -3,8 +3,8 @@ package io.raftify.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.internal.FormatFeature;
 import io.raftify.coordination.Lease;
+import io.raftify.internal.FormatFeature;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.UnsupportedCommandException;

@@ -1,11 +1,10 @@
 package io.raftify.member.calls;
 
-import java.util.LinkedHashMap;
-import io.raftify.member.peers.Announcements;
-import io.raftify.internal.KeptChangesPart;
 import io.raftify.internal.FormatFeature;
+import io.raftify.internal.KeptChangesPart;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.ExactlyOnce;
+import io.raftify.member.peers.Announcements;
 import io.raftify.member.peers.Members;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.peers.PeerWatch;
@@ -16,6 +15,7 @@ import io.raftify.node.ProposalRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -219,7 +219,8 @@ public final class FormatUpgrade {
                 });
     }
 
-    private CompletableFuture<Boolean> raise(Calls calls, Reads reads, Map<String, Integer> offers, long deadline, boolean confirmed) {
+    private CompletableFuture<Boolean> raise(
+            Calls calls, Reads reads, Map<String, Integer> offers, long deadline, boolean confirmed) {
         int level = level();
         if (Collections.max(offers.values()) <= level) {
             return CompletableFuture.completedFuture(false);
@@ -248,10 +249,12 @@ public final class FormatUpgrade {
     private void requireNoKeptChanges() {
         List<String> commands = keptChanges();
         if (!commands.isEmpty()) {
-            throw new ProposalRejectedException("Format level not raised: at level 5, an exception undoes the changes of a command."
-                    + " These commands and timers may rely on keeping them:\n  - " + String.join("\n  - ", commands)
-                    + "\nDeclare each with atomic = false to keep its changes. To accept the rollback of all that are listed,"
-                    + " run 'raftify upgrade --confirm'.");
+            throw new ProposalRejectedException(
+                    "Format level not raised: at level 5, an exception undoes the changes of a command."
+                            + " These commands and timers may rely on keeping them:\n  - "
+                            + String.join("\n  - ", commands)
+                            + "\nDeclare each with atomic = false to keep its changes. To accept the rollback of all that are listed,"
+                            + " run 'raftify upgrade --confirm'.");
         }
     }
 

@@ -64,6 +64,16 @@ public record PeerParts(
                 consensus,
                 () -> Math.max(apply.engineApplied(consensus), apply.applied().known()));
         return new PeerParts(
-                members, announcements, identity, time, clockWarnings, incompatible, watch, backlog, retention, replication, probe);
+                members,
+                announcements,
+                identity,
+                time,
+                clockWarnings,
+                incompatible,
+                watch,
+                backlog,
+                retention,
+                replication,
+                probe);
     }
 }

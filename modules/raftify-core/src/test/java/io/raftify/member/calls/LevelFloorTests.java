@@ -52,7 +52,8 @@ class LevelFloorTests {
 
             TestCluster.Member raised = cluster.beforeStart(member -> member.node.limitFormatLevel(5))
                     .start("n1");
-            await().atMost(DEADLINE).until(raised.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
+            await().atMost(DEADLINE)
+                    .until(raised.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
             raised.write("new");
             assertThat(raised.node.formatLevel()).isEqualTo(4);
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.internal.KeptChangesPart;
 import com.google.protobuf.ByteString;
+import io.raftify.internal.KeptChangesPart;
 import io.raftify.member.Ledger;
 import io.raftify.member.TestCluster;
 import io.raftify.member.common.FormatLevel;
@@ -63,15 +63,20 @@ class FormatLevelTests {
                 .startAll()) {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"), List.of())::equals);
+            await().atMost(DEADLINE)
+                    .until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"), List.of())::equals);
             assertThat(n2.node.operatorWarnings().get("upgradePending"))
-                    .contains("format level 4, so it lacks these features: atomic by default.", "level 5 yet: n3", "raftify upgrade");
+                    .contains(
+                            "format level 4, so it lacks these features: atomic by default.",
+                            "level 5 yet: n3",
+                            "raftify upgrade");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 4"));
             cluster.stop("n3");
             assertRejected(n2, "n3 does not answer");
 
             cluster.beforeStart(member -> {}).start("n3");
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
+            await().atMost(DEADLINE)
+                    .until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of(), List.of())::equals);
             n2.write("deployed");
             restartAll(cluster);
             cluster.follower().write("restarted");
@@ -124,9 +129,12 @@ class FormatLevelTests {
             TestCluster.Member n2 = cluster.member("n2");
             n2.write("mixed");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 5"));
-            await().atMost(DEADLINE).until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"), List.of())::equals);
             await().atMost(DEADLINE)
-                    .until(cluster.member("n3").node::formatStatus, new FormatStatus(5, 5, false, List.of(), List.of())::equals);
+                    .until(n2.node::formatStatus, new FormatStatus(5, 6, true, List.of("n3"), List.of())::equals);
+            await().atMost(DEADLINE)
+                    .until(
+                            cluster.member("n3").node::formatStatus,
+                            new FormatStatus(5, 5, false, List.of(), List.of())::equals);
 
             cluster.stop("n3");
             cluster.beforeStart(member -> {}).start("n3");

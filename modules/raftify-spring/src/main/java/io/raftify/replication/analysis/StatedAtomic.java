@@ -45,7 +45,8 @@ public final class StatedAtomic {
                 .filter(place -> annotationsOf(place).findAny().isPresent())
                 .toList();
         return places.stream()
-                .filter(place -> place.equals(places.get(0)) || place.getDeclaringClass().isInterface())
+                .filter(place ->
+                        place.equals(places.get(0)) || place.getDeclaringClass().isInterface())
                 .anyMatch(place -> annotationsOf(place).anyMatch(annotation -> isStated(place, annotation)));
     }
 

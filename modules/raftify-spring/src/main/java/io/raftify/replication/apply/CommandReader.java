@@ -1,11 +1,11 @@
 package io.raftify.replication.apply;
 
-import io.raftify.replication.atomic.RollbackRules;
 import com.google.protobuf.ByteString;
 import io.raftify.node.UnsupportedEntryException;
 import io.raftify.replication.CommandCodec;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.ApplicationBuild;
+import io.raftify.replication.atomic.RollbackRules;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.codec.Upcasters;
@@ -104,7 +104,8 @@ public final class CommandReader {
     }
 
     /** Reads an entry. Throws {@link UnsupportedEntryException}, without changing the state, if this application cannot run it. */
-    public Prepared prepare(long index, String proposer, CommandEnvelope envelope, int formatLevel, boolean inOwnKeyOrder) {
+    public Prepared prepare(
+            long index, String proposer, CommandEnvelope envelope, int formatLevel, boolean inOwnKeyOrder) {
         BeanCatalog.Target target = catalog.command(envelope.getCommand());
         if (target == null) {
             throw new UnsupportedEntryException("Entry " + index + " holds the command '" + envelope.getCommand()

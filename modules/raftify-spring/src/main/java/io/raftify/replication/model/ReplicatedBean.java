@@ -1,11 +1,11 @@
 package io.raftify.replication.model;
 
-import java.util.Set;
 import io.raftify.annotation.LibraryBean;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.state.BeanState;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A bean that passed every check.

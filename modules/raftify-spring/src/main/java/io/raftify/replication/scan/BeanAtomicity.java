@@ -1,6 +1,5 @@
 package io.raftify.replication.scan;
 
-import io.raftify.replication.support.Declarations;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.analysis.Application.Atomicity;
@@ -8,6 +7,7 @@ import io.raftify.replication.analysis.StatedAtomic;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.RollbackPolicy;
+import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashSet;

@@ -131,7 +131,14 @@ final class BeanCheck {
         BeanState checked = state(target, refusals);
         refusals.throwIfAny();
         commands.keySet().forEach(method -> method.setAccessible(true));
-        return new ReplicatedBean(bean.name(), bean.type(), target, commands, atomicity.fromLevel5(), queries, Objects.requireNonNull(checked));
+        return new ReplicatedBean(
+                bean.name(),
+                bean.type(),
+                target,
+                commands,
+                atomicity.fromLevel5(),
+                queries,
+                Objects.requireNonNull(checked));
     }
 
     private @Nullable BeanState state(Object target, Refusals refusals) {

@@ -1,8 +1,8 @@
 package io.raftify.replication.scan;
 
-import io.raftify.replication.ReplicatedMethod;
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.ReplicatedBeanException;
+import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.analysis.Finding;

@@ -1,10 +1,9 @@
 package io.raftify.replication.scan;
 
-import java.util.stream.Collectors;
-import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.Application.Atomicity;
+import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import java.lang.reflect.Method;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,9 @@ final class KeptChangesList {
      * @param analysis has followed the code of the beans
      */
     List<String> lines(
-            Collection<ReplicatedBean> beans, Map<CheckedBean, Application.Bean> scanned, ApplicationAnalysis analysis) {
+            Collection<ReplicatedBean> beans,
+            Map<CheckedBean, Application.Bean> scanned,
+            ApplicationAnalysis analysis) {
         Map<Method, String> found = analysis.keptChanges();
         List<String> lines = new ArrayList<>();
         for (ReplicatedBean bean : beans) {

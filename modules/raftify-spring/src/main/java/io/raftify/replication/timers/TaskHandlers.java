@@ -1,6 +1,5 @@
 package io.raftify.replication.timers;
 
-import java.util.Set;
 import io.raftify.annotation.Attempt;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.LeaderEffect;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;

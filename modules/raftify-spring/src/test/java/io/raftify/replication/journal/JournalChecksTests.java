@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.Formerly;
@@ -16,6 +15,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.Transactions;
+import io.raftify.replication.UnsupportedCommandException;
 import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Position;
 import io.raftify.testnode.SingleMemberNode;
