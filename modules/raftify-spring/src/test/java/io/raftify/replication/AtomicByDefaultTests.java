@@ -212,7 +212,8 @@ class AtomicByDefaultTests {
     void timerFollowsTheSameRules(String name, boolean belowLevel5, boolean atLevel5) {
         context(Timers.class).run(context -> {
             BeanCatalog catalog = context.getBean(ReplicatedBeans.class).parts().catalog;
-            ReplicatedMethod timer = Objects.requireNonNull(catalog.command(name)).method();
+            ReplicatedMethod timer =
+                    Objects.requireNonNull(catalog.command(name)).method();
 
             assertThat(catalog.isAlwaysAtomic(timer)).isEqualTo(belowLevel5);
             assertThat(timer.atomic()).isEqualTo(atLevel5);
@@ -256,6 +257,17 @@ class AtomicByDefaultTests {
                 assertThat(RollbackRules.isAtomic(early, 5)).isEqualTo(atomicFrom != NEVER);
                 assertThat(late.getAtomic()).isEqualTo(atomicFrom != NEVER);
             }
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("declarations")
+    void onlyACommandThatStatesNothingIsListedForTheUpgrade(Class<? extends Counter> bean, int atomicFrom) {
+        context(bean).run(context -> {
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+
+            assertThat(KeptChangesPart.read(node.announced(node.status().nodeId(), KeptChangesPart.NAME)))
+                    .hasSize(atomicFrom == 5 ? 1 : 0);
         });
     }
 
