@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
  *
  * <p>On the constructor of an entity, it does not hide the advice for a command that creates the entity with a time or a random value.
  *
- * <p>It changes nothing at run time, and silences no refusal: a command that is called past its proxy stays refused.
+ * <p>Only {@link Kind#ATOMIC} changes something at run time. The annotation silences no refusal: a command that is called past its proxy stays refused.
  */
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR})
 @Retention(RetentionPolicy.RUNTIME)
@@ -62,7 +62,10 @@ public @interface Deterministic {
         ADVICE,
         /** A {@link Derived} field or a lazy property can be empty or stale. */
         DERIVED,
-        /** Code depends on the identity of an object. */
+        /**
+         * Code depends on the identity of an object. That includes a command that compares two collections of the state with {@code ==},
+         * or asks one for its class, because a generated subclass can stand in for a collection during a command.
+         */
         IDENTITY,
         /** A command depends on the iteration order of a collection. */
         ORDER,
@@ -77,11 +80,21 @@ public @interface Deterministic {
         /** A command takes an entity that other entities refer to, and may replace it. */
         REFERENCES,
         /**
-         * A command calls an {@linkplain ReplicatedCommand#atomic() atomic} command, but is not atomic itself or catches the exception.
-         * Mark the calling method to suppress this.
+         * A command calls another one, and the outcome would not be what the inner one {@linkplain ReplicatedCommand#atomic() declares}.
+         *
+         * <ul>
+         *   <li>It catches the exception of a command that can fail on purpose after a write: by a {@code throw}, {@code orElseThrow}, an
+         *       assertion or a failed future. If the call is on {@code this}, any exception after a write counts.
+         *   <li>It states {@code atomic = false}, and calls an atomic command that can fail on purpose after a write.
+         *   <li>It is atomic, and calls a command that states {@code atomic = false} and can write.
+         * </ul>
+         *
+         * <p>Mark the calling method or the inner command to suppress this. If {@link #ignore()} names this kind, the caller can also catch
+         * an exception that the inner command throws on purpose after a write, and that write stays. Otherwise such an exception fails
+         * the outermost command, even if it is caught.
          *
          * <p>A handler counts as a catch if any path leads from it to a return, as with Kotlin's {@code runCatching}. It also counts as a
-         * catch to ignore the future of another bean's command, or to call {@code exceptionally} or {@code handle} on it. The check sees
+         * catch to ignore the future of another bean's command, or to call {@code exceptionally}, {@code handle} or {@code onErrorResume} on it. The check sees
          * no other catch inside the JDK or a library. It can also miss a catch around a lambda or a future that a method has returned or
          * stored.
          *

@@ -6,14 +6,19 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.annotation.ReplicatedTimer;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.util.Assert;
 
-/** The ways in which one command can call an atomic one. */
+/** The ways in which one command can call another one. */
 @NullMarked
 final class NestedAtomicBeans {
 
@@ -29,7 +34,7 @@ final class NestedAtomicBeans {
         private final List<String> rows = new ArrayList<>();
 
         @Override
-        @ReplicatedCommand(value = "orders.place", atomic = true)
+        @ReplicatedCommand("orders.place")
         public int place(String item) {
             rows.add(item);
             if (item.isEmpty()) {
@@ -106,28 +111,28 @@ final class NestedAtomicBeans {
             super(orders);
         }
 
-        @ReplicatedCommand(value = "dropping.direct", atomic = true)
+        @ReplicatedCommand("dropping.direct")
         public void direct(String item) {
             orders.reserve(item);
         }
 
-        @ReplicatedCommand(value = "dropping.reference", atomic = true)
+        @ReplicatedCommand("dropping.reference")
         public void reference(String item) {
             List.of(item).forEach(orders::reserve);
         }
 
-        @ReplicatedCommand(value = "dropping.stage", atomic = true)
+        @ReplicatedCommand("dropping.stage")
         public void stage(String item) {
             orders.reserve(item).thenRun(log::clear);
         }
 
-        @ReplicatedCommand(value = "dropping.recover", atomic = true)
+        @ReplicatedCommand("dropping.recover")
         public CompletableFuture<Integer> recover(String item) {
             return orders.reserve(item).exceptionally(refused -> 0);
         }
     }
 
-    /** Each command lacks {@code atomic = true}. */
+    /** Each command states {@code atomic = false}. */
     static class Plain extends Caller {
 
         private final Consumer<String> placing;
@@ -137,43 +142,43 @@ final class NestedAtomicBeans {
             this.placing = orders::place;
         }
 
-        @ReplicatedCommand("plain.direct")
+        @ReplicatedCommand(value = "plain.direct", atomic = false)
         public void direct(String item) {
             orders.place(item);
         }
 
-        @ReplicatedCommand("plain.twice")
+        @ReplicatedCommand(value = "plain.twice", atomic = false)
         public void twice(String item) {
             orders.place(item);
             forward(item);
         }
 
-        @ReplicatedCommand("plain.helper")
+        @ReplicatedCommand(value = "plain.helper", atomic = false)
         public void helper(String item) {
             forward(item);
         }
 
-        @ReplicatedCommand("plain.same-helper")
+        @ReplicatedCommand(value = "plain.same-helper", atomic = false)
         public void sameHelper(String item) {
             forward(item);
         }
 
-        @ReplicatedCommand("plain.other-command")
+        @ReplicatedCommand(value = "plain.other-command", atomic = false)
         public void otherCommand(String item) {
             direct(item);
         }
 
-        @ReplicatedCommand("plain.lambda")
+        @ReplicatedCommand(value = "plain.lambda", atomic = false)
         public void lambda(String item) {
             run(() -> orders.place(item));
         }
 
-        @ReplicatedCommand("plain.reference")
+        @ReplicatedCommand(value = "plain.reference", atomic = false)
         public void reference(String item) {
             List.of(item).forEach(orders::place);
         }
 
-        @ReplicatedCommand("plain.anonymous")
+        @ReplicatedCommand(value = "plain.anonymous", atomic = false)
         public void anonymous(String item) {
             run(new Runnable() {
                 @Override
@@ -183,24 +188,24 @@ final class NestedAtomicBeans {
             });
         }
 
-        @ReplicatedCommand("plain.field")
+        @ReplicatedCommand(value = "plain.field", atomic = false)
         public void field(String item) {
             placing.accept(item);
         }
 
-        @ReplicatedCommand("plain.by-interface")
+        @ReplicatedCommand(value = "plain.by-interface", atomic = false)
         public void byInterface(String item) {
             Desk<String> desk = orders;
             desk.place(item);
         }
 
         @Deterministic(value = "reviewed", ignore = Kind.ORDER)
-        @ReplicatedCommand("plain.other-kind")
+        @ReplicatedCommand(value = "plain.other-kind", atomic = false)
         public void otherKind(String item) {
             orders.place(item);
         }
 
-        @ReplicatedTimer("plain.timer")
+        @ReplicatedTimer(value = "plain.timer", atomic = false)
         public void timer(String item) {
             orders.place(item);
         }
@@ -216,7 +221,7 @@ final class NestedAtomicBeans {
             this.placing = orders::place;
         }
 
-        @ReplicatedCommand(value = "catching.direct", atomic = true)
+        @ReplicatedCommand("catching.direct")
         public void direct(String item) {
             try {
                 orders.place(item);
@@ -236,7 +241,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.conditional-rethrow", atomic = true)
+        @ReplicatedCommand("catching.conditional-rethrow")
         public void conditionalRethrow(String item) {
             try {
                 orders.place(item);
@@ -247,7 +252,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.rethrow-in-switch", atomic = true)
+        @ReplicatedCommand("catching.rethrow-in-switch")
         public void rethrowInSwitch(String item) {
             try {
                 orders.place(item);
@@ -259,7 +264,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.around-helper", atomic = true)
+        @ReplicatedCommand("catching.around-helper")
         public void aroundHelper(String item) {
             try {
                 forward(item);
@@ -268,12 +273,12 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.in-helper", atomic = true)
+        @ReplicatedCommand("catching.in-helper")
         public void inHelper(String item) {
             tryToPlace(item);
         }
 
-        @ReplicatedCommand(value = "catching.in-lambda", atomic = true)
+        @ReplicatedCommand("catching.in-lambda")
         public void inLambda(String item) {
             run(() -> {
                 try {
@@ -284,7 +289,7 @@ final class NestedAtomicBeans {
             });
         }
 
-        @ReplicatedCommand(value = "catching.around-reference", atomic = true)
+        @ReplicatedCommand("catching.around-reference")
         public void aroundReference(String item) {
             try {
                 List.of(item).forEach(orders::place);
@@ -293,17 +298,17 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.lambda-for-helper", atomic = true)
+        @ReplicatedCommand("catching.lambda-for-helper")
         public void lambdaForHelper(String item) {
             attempt(() -> orders.place(item));
         }
 
-        @ReplicatedCommand(value = "catching.wrapped-reference", atomic = true)
+        @ReplicatedCommand("catching.wrapped-reference")
         public void wrappedReference(String item) {
             attemptEach(List.of(item), orders::place);
         }
 
-        @ReplicatedCommand(value = "catching.anonymous", atomic = true)
+        @ReplicatedCommand("catching.anonymous")
         public void anonymous(String item) {
             attempt(new Runnable() {
                 @Override
@@ -313,7 +318,7 @@ final class NestedAtomicBeans {
             });
         }
 
-        @ReplicatedCommand(value = "catching.field", atomic = true)
+        @ReplicatedCommand("catching.field")
         public void field(String item) {
             try {
                 placing.accept(item);
@@ -322,7 +327,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.lazy-stream", atomic = true)
+        @ReplicatedCommand("catching.lazy-stream")
         public void lazyStream(String item) {
             Stream<Integer> numbers = Stream.of(item).map(orders::place);
             try {
@@ -332,7 +337,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.around-finally", atomic = true)
+        @ReplicatedCommand("catching.around-finally")
         public void aroundFinally(String item) {
             try {
                 try {
@@ -345,7 +350,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "catching.wrapped-as-checked", atomic = true)
+        @ReplicatedCommand("catching.wrapped-as-checked")
         public void wrappedAsChecked(String item) {
             try {
                 placeOrReject(item);
@@ -354,13 +359,13 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand("catching.plain")
+        @ReplicatedCommand(value = "catching.plain", atomic = false)
         public void plain(String item) {
             orders.place(item);
             tryToPlace(item);
         }
 
-        @ReplicatedTimer(value = "catching.timer", atomic = true)
+        @ReplicatedTimer("catching.timer")
         public void timer(String item) {
             tryToPlace(item);
         }
@@ -393,12 +398,12 @@ final class NestedAtomicBeans {
             super(orders);
         }
 
-        @ReplicatedCommand(value = "correct.direct", atomic = true)
+        @ReplicatedCommand("correct.direct")
         public void direct(String item) {
             orders.place(item);
         }
 
-        @ReplicatedCommand(value = "correct.earlier-handler", atomic = true)
+        @ReplicatedCommand("correct.earlier-handler")
         public void earlierHandler(String item) {
             try {
                 orders.place(item);
@@ -410,27 +415,27 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.returned-future", atomic = true)
+        @ReplicatedCommand("correct.returned-future")
         public CompletableFuture<Integer> returnedFuture(String item) {
             return orders.reserve(item).thenApply(count -> count + 1);
         }
 
-        @ReplicatedCommand(value = "correct.helper", atomic = true)
+        @ReplicatedCommand("correct.helper")
         public void helper(String item) {
             forward(item);
         }
 
-        @ReplicatedCommand(value = "correct.lambda", atomic = true)
+        @ReplicatedCommand("correct.lambda")
         public void lambda(String item) {
             run(() -> orders.place(item));
         }
 
-        @ReplicatedCommand(value = "correct.reference", atomic = true)
+        @ReplicatedCommand("correct.reference")
         public void reference(String item) {
             List.of(item).forEach(orders::place);
         }
 
-        @ReplicatedCommand(value = "correct.with-finally", atomic = true)
+        @ReplicatedCommand("correct.with-finally")
         public void withFinally(String item) {
             try {
                 orders.place(item);
@@ -439,7 +444,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.catch-in-finally", atomic = true)
+        @ReplicatedCommand("correct.catch-in-finally")
         public void catchInFinally(String item) {
             try {
                 orders.place(item);
@@ -452,7 +457,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.with-resource", atomic = true)
+        @ReplicatedCommand("correct.with-resource")
         public void withResource(String item) {
             try (Resource unused = new Resource()) {
                 orders.place(item);
@@ -461,14 +466,14 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.with-monitor", atomic = true)
+        @ReplicatedCommand("correct.with-monitor")
         public void withMonitor(String item) {
             synchronized (this) {
                 orders.place(item);
             }
         }
 
-        @ReplicatedCommand(value = "correct.rethrow", atomic = true)
+        @ReplicatedCommand("correct.rethrow")
         public void rethrow(String item) {
             try {
                 orders.place(item);
@@ -478,7 +483,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.wrap", atomic = true)
+        @ReplicatedCommand("correct.wrap")
         public void wrap(String item) {
             try {
                 orders.place(item);
@@ -487,7 +492,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.throw-on-both-paths", atomic = true)
+        @ReplicatedCommand("correct.throw-on-both-paths")
         public void throwOnBothPaths(String item) {
             try {
                 orders.place(item);
@@ -499,7 +504,7 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.throw-in-helper", atomic = true)
+        @ReplicatedCommand("correct.throw-in-helper")
         public void throwInHelper(String item) {
             try {
                 orders.place(item);
@@ -508,13 +513,13 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.catch-elsewhere", atomic = true)
+        @ReplicatedCommand("correct.catch-elsewhere")
         public void catchElsewhere(String item) {
             attempt(() -> orders.cancel(item));
             run(() -> orders.place(item));
         }
 
-        @ReplicatedCommand(value = "correct.inside-handler", atomic = true)
+        @ReplicatedCommand("correct.inside-handler")
         public void insideHandler(String item) {
             try {
                 orders.cancel(item);
@@ -523,19 +528,29 @@ final class NestedAtomicBeans {
             }
         }
 
-        @ReplicatedCommand(value = "correct.check-first", atomic = true)
+        @ReplicatedCommand("correct.unrelated-catch")
+        public void unrelatedCatch(String item) {
+            try {
+                orders.place(item);
+                log.add(LocalDate.parse(item).toString());
+            } catch (DateTimeParseException noDate) {
+                log.add(item);
+            }
+        }
+
+        @ReplicatedCommand("correct.check-first")
         public void checkFirst(String item) {
             if (!item.isEmpty()) {
                 orders.place(item);
             }
         }
 
-        @ReplicatedTimer(value = "correct.timer", atomic = true)
+        @ReplicatedTimer("correct.timer")
         public void timer(String item) {
             orders.place(item);
         }
 
-        @ReplicatedCommand("correct.plain")
+        @ReplicatedCommand(value = "correct.plain", atomic = false)
         public void plain(String item) {
             run(() -> orders.cancel(item));
         }
@@ -553,7 +568,7 @@ final class NestedAtomicBeans {
         }
 
         @Deterministic("the item is never empty")
-        @ReplicatedCommand("reviewed.all-kinds")
+        @ReplicatedCommand(value = "reviewed.all-kinds", atomic = false)
         public void allKinds(String item) {
             forward(item);
         }
@@ -564,12 +579,12 @@ final class NestedAtomicBeans {
             attempt(() -> orders.place(item));
         }
 
-        @ReplicatedCommand("reviewed.helper")
+        @ReplicatedCommand(value = "reviewed.helper", atomic = false)
         public void helper(String item) {
             reviewedHelper(item);
         }
 
-        @ReplicatedCommand("reviewed.unreviewed")
+        @ReplicatedCommand(value = "reviewed.unreviewed", atomic = false)
         public void unreviewed(String item) {
             forward(item);
         }
@@ -580,36 +595,234 @@ final class NestedAtomicBeans {
         }
     }
 
+    static final class SoldOut extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+    }
+
+    static class Seat {
+
+        private String holder = "";
+
+        String getHolder() {
+            return holder;
+        }
+
+        void setHolder(String holder) {
+            this.holder = holder;
+        }
+    }
+
+    /** Its commands check first. */
+    static class Seats {
+
+        @ReplicatedState
+        private final List<Seat> seats = new ArrayList<>(List.of(new Seat()));
+
+        @ReplicatedState
+        private final Set<String> waiting = new LinkedHashSet<>();
+
+        @ReplicatedState
+        private long revenue;
+
+        @ReplicatedCommand("seats.reserve")
+        public void reserve(String holder) {
+            Seat free = seats.stream()
+                    .filter(seat -> seat.getHolder().isEmpty())
+                    .findFirst()
+                    .orElseThrow(SoldOut::new);
+            free.setHolder(holder);
+            revenue = Math.addExact(revenue, 10);
+        }
+
+        @ReplicatedCommand("seats.enqueue")
+        public void enqueue(String holder) {
+            Assert.hasText(holder, "The holder is missing.");
+            if (!waiting.add(holder)) {
+                throw new IllegalStateException("The holder waits already.");
+            }
+        }
+
+        @ReplicatedCommand("seats.refund")
+        public void refund(String holder) {
+            if (revenue == 0) {
+                throw new SoldOut();
+            }
+            revenue--;
+        }
+
+        @ReplicatedCommand("seats.reserve-or-wait")
+        public void reserveOrWait(String holder) {
+            try {
+                reserve(holder);
+            } catch (SoldOut soldOut) {
+                waiting.add(holder);
+            }
+        }
+
+        @ReplicatedCommand("seats.enqueue-once")
+        public void enqueueOnce(String holder) {
+            try {
+                enqueue(holder);
+            } catch (IllegalStateException | IllegalArgumentException refused) {
+                revenue++;
+            }
+        }
+
+        @ReplicatedCommand("seats.refund-all")
+        public void refundAll(List<String> holders) {
+            for (String holder : holders) {
+                try {
+                    refund(holder);
+                } catch (RuntimeException refused) {
+                    waiting.add(holder);
+                }
+            }
+        }
+
+        @ReplicatedCommand(value = "seats.ping", atomic = false)
+        public int ping() {
+            return seats.size();
+        }
+    }
+
+    /** It catches only the exceptions of commands that check first. */
+    static class BoxOffice {
+
+        @ReplicatedState
+        private final List<String> refused = new ArrayList<>();
+
+        private final Seats seats;
+
+        BoxOffice(Seats seats) {
+            this.seats = seats;
+        }
+
+        @ReplicatedCommand("office.loop")
+        public List<String> loop(List<String> holders) {
+            for (String holder : holders) {
+                try {
+                    seats.reserve(holder);
+                } catch (SoldOut soldOut) {
+                    refused.add(holder);
+                }
+            }
+            return List.copyOf(refused);
+        }
+
+        @ReplicatedCommand("office.stream")
+        public List<String> stream(List<String> holders) {
+            return holders.stream().filter(this::tryToEnqueue).toList();
+        }
+
+        @ReplicatedCommand(value = "office.keeping", atomic = false)
+        public void keeping(String holder) {
+            refused.add(holder);
+            seats.reserve(holder);
+        }
+
+        @ReplicatedCommand("office.reading")
+        public int reading() {
+            return seats.ping();
+        }
+
+        private boolean tryToEnqueue(String holder) {
+            try {
+                seats.enqueue(holder);
+                return true;
+            } catch (RuntimeException rejected) {
+                return false;
+            }
+        }
+    }
+
+    /** Each command catches on {@code this} what {@code reserve} can throw by accident after its write. */
+    static class CarelessSeats extends Seats {
+
+        @ReplicatedCommand("careless.any")
+        public boolean any(String holder) {
+            try {
+                reserve(holder);
+                return true;
+            } catch (RuntimeException refused) {
+                return false;
+            }
+        }
+
+        @ReplicatedCommand("careless.overflow")
+        public void overflow(String holder) {
+            List.of(holder).forEach(each -> {
+                try {
+                    reserve(each);
+                } catch (ArithmeticException overflow) {
+                    enqueue(each);
+                }
+            });
+        }
+    }
+
+    static class Logins {
+
+        @ReplicatedState
+        private int failures;
+
+        @ReplicatedCommand(value = "logins.check", atomic = false)
+        public void check(String password) {
+            if (password.isEmpty()) {
+                failures++;
+                throw new IllegalArgumentException("The password is wrong.");
+            }
+        }
+
+        @ReplicatedCommand("logins.atomic")
+        public void atomic(String password) {
+            check(password);
+        }
+
+        @ReplicatedCommand(value = "logins.declared", atomic = true)
+        public void declared(String password) {
+            check(password);
+        }
+
+        @ReplicatedCommand(value = "logins.keeping", atomic = false)
+        public void keeping(String password) {
+            check(password);
+        }
+    }
+
     abstract static class Repository {
 
         @ReplicatedState
         protected final List<String> rows = new ArrayList<>();
 
-        @ReplicatedCommand(value = "{bean}.save", atomic = true)
-        public int save(String row) {
+        @ReplicatedCommand("{bean}.save")
+        public void save(String row) {
             rows.add(row);
-            return rows.size();
+            afterSave(row);
         }
 
-        @ReplicatedCommand(value = "{bean}.delete", atomic = true)
-        public String delete(int index) {
-            return rows.remove(index);
+        @ReplicatedCommand("{bean}.offer")
+        public boolean offer(String row) {
+            try {
+                save(row);
+                return true;
+            } catch (SoldOut refused) {
+                return false;
+            }
         }
 
-        @ReplicatedCommand("{bean}.move")
-        public void move(int index) {
-            save(delete(index));
-        }
+        protected void afterSave(String row) {}
     }
 
-    static class Books extends Repository {}
-
-    static class Pens extends Repository {
+    static class Books extends Repository {
 
         @Override
-        @ReplicatedCommand("pens.save")
-        public int save(String row) {
-            return super.save(row.strip());
+        protected void afterSave(String row) {
+            if (rows.size() > 1) {
+                throw new SoldOut();
+            }
         }
     }
+
+    static class Pens extends Repository {}
 }

@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftify.replication.NestedAtomicBeans.Books;
+import io.raftify.replication.NestedAtomicBeans.BoxOffice;
+import io.raftify.replication.NestedAtomicBeans.CarelessSeats;
 import io.raftify.replication.NestedAtomicBeans.Catching;
 import io.raftify.replication.NestedAtomicBeans.Correct;
 import io.raftify.replication.NestedAtomicBeans.Dropping;
+import io.raftify.replication.NestedAtomicBeans.Logins;
 import io.raftify.replication.NestedAtomicBeans.Orders;
 import io.raftify.replication.NestedAtomicBeans.Pens;
 import io.raftify.replication.NestedAtomicBeans.Plain;
 import io.raftify.replication.NestedAtomicBeans.Reviewed;
+import io.raftify.replication.NestedAtomicBeans.Seats;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.List;
@@ -26,18 +30,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A strict start succeeds, and names each pair of commands in which the inner, atomic one would not be rolled back. */
+/** A strict start succeeds, and names each pair of commands whose outcome would not be what the inner one declares. */
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
 class NestedAtomicTests {
 
     private static final Pattern PAIR = Pattern.compile("\\w+\\.\\w+\\(\\w*\\) inside \\w+\\.\\w+\\(\\w*\\)");
-    private static final String MAKE_ATOMIC = "Declare the outer command with atomic = true";
-    private static final String CHECK_FIRST = "check each item in a method that writes nothing, or send one command";
-    private static final String ALL_ATOMIC = "raftify.proposal.atomic=true";
+    private static final String MAKE_ATOMIC = "Remove atomic = false from the outer command";
+    private static final String CHECK_FIRST = "Let the inner command make all checks before its first write";
 
     @Test
-    void plainCallersAreAdvisedToBecomeAtomic(CapturedOutput output) {
+    void callersThatKeepChangesAreAdvisedToBecomeAtomic(CapturedOutput output) {
         assertThat(advice(context(Orders.class, Plain.class))).contains("NestedAtomicBeans.java:", MAKE_ATOMIC);
 
         assertThat(pairsIn(output)).containsExactlyInAnyOrderElementsOf(pairsOfAllCommands(Plain.class));
@@ -57,8 +60,8 @@ class NestedAtomicTests {
         context(Orders.class, Dropping.class, Correct.class).run(context -> {
             assertThat(context.getBean(Correct.class).returnedFuture("")).failsWithin(Duration.ofMinutes(1));
             assertThat(context.getBean(Orders.class).count()).isZero();
-            context.getBean(Dropping.class).direct("");
-            assertThat(context.getBean(Orders.class).count()).isEqualTo(1);
+            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Dropping.class).direct(""));
+            assertThat(context.getBean(Orders.class).count()).isZero();
         });
 
         assertThat(pairsIn(output))
@@ -76,10 +79,35 @@ class NestedAtomicTests {
     }
 
     @Test
-    void thePropertyCountsForCallersButNotForCallees(CapturedOutput output) {
-        advice(context(Orders.class, Plain.class, Correct.class, Catching.class).withPropertyValues(ALL_ATOMIC));
+    void aCommandThatChecksFirstMayBeCaught(CapturedOutput output) {
+        assertThat(advice(context(Seats.class, BoxOffice.class))).isEmpty();
+        assertThat(output).doesNotContain("were not checked");
 
-        assertThat(pairsIn(output)).containsExactlyInAnyOrderElementsOf(pairsOfAllCommands(Catching.class));
+        context(Seats.class, BoxOffice.class).run(context -> {
+            BoxOffice office = context.getBean(BoxOffice.class);
+            assertThat(office.loop(List.of("ann", "bob"))).containsExactly("bob");
+            assertThat(office.stream(List.of("ann", "", "ann", "bob"))).containsExactly("ann", "bob");
+        });
+    }
+
+    @Test
+    void aCatchOnThisMustNotTakeAnAccidentAfterAWrite(CapturedOutput output) {
+        assertThat(advice(context(CarelessSeats.class))).contains("passes no proxy", "and then throw at");
+
+        assertThat(pairsIn(output))
+                .containsExactlyInAnyOrder(
+                        "CarelessSeats.reserve(String) inside CarelessSeats.any(String)",
+                        "CarelessSeats.reserve(String) inside CarelessSeats.overflow(String)");
+    }
+
+    @Test
+    void anAtomicCommandMustNotCallOneThatKeepsItsChanges(CapturedOutput output) {
+        assertThat(advice(context(Logins.class))).contains("Send the inner command on its own");
+
+        assertThat(pairsIn(output))
+                .containsExactlyInAnyOrder(
+                        "Logins.check(String) inside Logins.atomic(String)",
+                        "Logins.check(String) inside Logins.declared(String)");
     }
 
     @Test
@@ -90,18 +118,14 @@ class NestedAtomicTests {
     }
 
     @Test
-    void aCallOnThisCountsWithTheDeclarationOfItsOwnBean(CapturedOutput output) {
+    void anInheritedCommandCountsWithTheMethodsOfItsOwnBean(CapturedOutput output) {
         advice(context().withBean("books", Books.class).withBean("pens", Pens.class));
 
-        assertThat(pairsIn(output))
-                .containsExactlyInAnyOrder(
-                        "Books.save(String) inside Books.move(int)",
-                        "Books.delete(int) inside Books.move(int)",
-                        "Pens.delete(int) inside Pens.move(int)");
+        assertThat(pairsIn(output)).containsExactly("Books.save(String) inside Books.offer(String)");
     }
 
     @Test
-    void onlyTheCallersWithAdviceKeepTheRow() {
+    void onlyACallerThatKeepsItsChangesKeepsTheRow() {
         context(Orders.class, Plain.class, Correct.class, Catching.class).run(context -> {
             Orders orders = context.getBean(Orders.class);
             Correct correct = context.getBean(Correct.class);
@@ -114,8 +138,8 @@ class NestedAtomicTests {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> context.getBean(Plain.class).direct(""));
             assertThat(orders.count()).isEqualTo(1);
-            context.getBean(Catching.class).direct("");
-            assertThat(orders.count()).isEqualTo(2);
+            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Catching.class).direct(""));
+            assertThat(orders.count()).isEqualTo(1);
         });
     }
 

@@ -57,8 +57,7 @@ final class NestedAtomicRule {
     void check(Command outer, Findings findings) {
         Map<Command, Advice> found = new LinkedHashMap<>();
         BinaryOperator<Advice> first = BinaryOperator.minBy(Comparator.comparing(each -> PRECEDENCE.indexOf(each.cause())));
-        // The search ends at an inner command, which has its own check.
-        for (Step step : paths.from(outer.entry(), each -> !commandsAt(each).isEmpty())) {
+        for (Step step : paths.from(outer.entry(), each -> endsSearch(each, outer))) {
             for (Command inner : commandsAt(step)) {
                 if (step.from() != null && !isReviewed(inner)) {
                     adviceFor(outer, inner, step.from(), step.caught())
@@ -90,6 +89,12 @@ final class NestedAtomicRule {
 
     Summary summaryOf(Command inner) {
         return nested.computeIfAbsent(inner, unused -> summaries.ofNested(inner.entry()));
+    }
+
+    /** An inner command has its own check. Of several nested commands that keep their changes, each one needs to become atomic. */
+    private boolean endsSearch(Step step, Command outer) {
+        return commandsAt(step).stream()
+                .anyMatch(inner -> outer.atomicity() != Atomicity.KEEPS || inner.atomicity() != Atomicity.KEEPS);
     }
 
     private boolean isReviewed(Command inner) {
