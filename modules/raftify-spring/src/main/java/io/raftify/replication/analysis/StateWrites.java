@@ -42,7 +42,10 @@ final class StateWrites {
                     + "|(java/util/(?!function/)\\S+|io/raftify/replication/StoredMap) (get|getOrDefault|getKey|getValue|contains\\w*"
                     + "|size|isEmpty|iterator|hasNext|next|stream|values|keySet|entrySet|of|copyOf)\\(");
 
+    private record Part(SourceValue object, List<String> path) {}
+
     private final Reach reach;
+    private final Map<Part, Set<Target>> traced = new HashMap<>();
     private final Map<Field, Boolean> stateFields = new HashMap<>();
     private final Map<Code, Set<Argument>> parts = new HashMap<>();
 
@@ -97,6 +100,10 @@ final class StateWrites {
 
     /** What a write to a part of the object changes, as the object's method sees it. */
     Set<Target> targetsOf(SourceValue object, List<String> path) {
+        return traced.computeIfAbsent(new Part(object, path), unused -> trace(object, path));
+    }
+
+    private Set<Target> trace(SourceValue object, List<String> path) {
         Ownership ownership = new Ownership(reach, Trace.inMethod(reach, object, path), this::isRoot);
         if (ownership.roots().stream().anyMatch(this::isState)) {
             return Set.of(Written.STATE);

@@ -2,6 +2,7 @@ package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.CallGraph.Body;
@@ -57,6 +58,9 @@ final class Summaries {
 
     /** The invocations of this round whose summary rests on one that was not complete. */
     private final Set<Invocation> provisional = new HashSet<>();
+
+    /** For those invocations, the summaries of the instructions that the next round need not compute again. */
+    private final Map<Invocation, Map<AbstractInsnNode, Summary>> completeSteps = new HashMap<>();
 
     private final Set<Invocation> running = new HashSet<>();
     private final Set<Callback> runningCallbacks = new HashSet<>();
@@ -116,13 +120,32 @@ final class Summaries {
         }
         int usesBefore = provisionalUses;
         running.add(invocation);
-        Summary summary = ControlFlow.of(reach, invocation.method(), site -> at(site, invocation));
+        Map<AbstractInsnNode, Summary> steps = completeSteps.computeIfAbsent(invocation, none -> new HashMap<>());
+        Summary summary = ControlFlow.of(reach, invocation.method(), site -> stepAt(site, invocation, steps))
+                .withFewTypes();
         running.remove(invocation);
-        (provisionalUses == usesBefore ? complete : provisional).add(invocation);
+        if (provisionalUses == usesBefore) {
+            complete.add(invocation);
+            completeSteps.remove(invocation);
+        } else {
+            provisional.add(invocation);
+        }
         Summary earlier = latest.put(invocation, summary);
         changed |= earlier == null
                 || !earlier.endings().keySet().equals(summary.endings().keySet());
         return summary;
+    }
+
+    private Summary stepAt(Site site, Invocation current, Map<AbstractInsnNode, Summary> steps) {
+        Summary step = steps.get(site.instruction());
+        if (step == null) {
+            int usesBefore = provisionalUses;
+            step = at(site, current);
+            if (provisionalUses == usesBefore) {
+                steps.put(site.instruction(), step);
+            }
+        }
+        return step;
     }
 
     private Summary at(Site site, Invocation current) {
@@ -165,7 +188,7 @@ final class Summaries {
     /** The summary of the method that a call or a method reference names. */
     private Summary ofTarget(Call call, Invocation current, Operands operands) {
         Summary own = ofBodies(call, current, operands);
-        if (bodiesOf(call, current).isEmpty()) {
+        if (own.endings().isEmpty() && bodiesOf(call, current).isEmpty()) {
             return ofLibrary(call, current, operands);
         }
         // A bean's proxy puts an exception into the future that it returns.
@@ -225,9 +248,8 @@ final class Summaries {
     private Summary ofLibrary(Call call, Invocation current, Operands operands) {
         Summary write = writes.ofLibrary(call, operands);
         Summary runs = Summary.NEVER;
-        for (Map.Entry<Integer, Set<Callback>> passed :
-                callbacks.passedBy(call, current).entrySet()) {
-            for (Callback callback : runsCallbacks(call) ? passed.getValue() : Set.<Callback>of()) {
+        for (Set<Callback> passed : callbacks.passedBy(call, current).values()) {
+            for (Callback callback : runsCallbacks(call) ? passed : Set.<Callback>of()) {
                 runs = runs.or(ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
         }

@@ -49,6 +49,13 @@ record Summary(Map<Ending, Lines> endings) {
             return new Failure(type, exact, onPurpose, true);
         }
 
+        Failure widened() {
+            Class<?> parent = type.getSuperclass();
+            return onPurpose && exact && parent != null && parent != Object.class
+                    ? new Failure(parent, false, true, inFuture)
+                    : this;
+        }
+
         Failure madeOnPurpose() {
             return new Failure(type, exact, true, inFuture);
         }
@@ -82,6 +89,8 @@ record Summary(Map<Ending, Lines> endings) {
             return site != null ? site.place() : "an unknown line";
         }
     }
+
+    private static final int MAX_TYPES = 16;
 
     /** It has no ending, so it adds nothing to an alternative. */
     static final Summary NEVER = new Summary(Map.of());
@@ -155,6 +164,17 @@ record Summary(Map<Ending, Lines> endings) {
                         ending.failure() != null ? ending.failure().intoFuture() : null,
                         null));
         return map(ending -> new Ending(ending.written(), null, null)).or(failed);
+    }
+
+    /** Replaces the classes of too many exceptions by their superclasses, which keeps the summaries of a large application small. */
+    Summary withFewTypes() {
+        if (endings.size() <= MAX_TYPES || failuresOnPurpose().distinct().count() <= MAX_TYPES) {
+            return this;
+        }
+        return map(ending -> new Ending(
+                ending.written(),
+                ending.failure() != null ? ending.failure().widened() : null,
+                ending.result()));
     }
 
     Summary filter(Predicate<Ending> kept) {
