@@ -93,7 +93,9 @@ class CollectionIdentityTests {
 
         @ReplicatedCommand("correct.entities")
         public boolean entities(String from, String to) {
-            return cart(from) == cart(to) || cart(from).equals(cart(to)) || cart(from).getClass() == Cart.class;
+            return cart(from) == cart(to)
+                    || cart(from).equals(cart(to))
+                    || cart(from).getClass() == Cart.class;
         }
 
         @ReplicatedCommand("correct.instance-of")

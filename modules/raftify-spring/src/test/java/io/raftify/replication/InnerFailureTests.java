@@ -19,9 +19,11 @@ import io.raftify.testnode.SingleMemberNode;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.commons.lang3.Validate;
@@ -237,7 +239,7 @@ class InnerFailureTests {
     @Test
     void aRefusalBeforeTheFirstWriteCanBeCaught() {
         run((outer, inner) -> {
-            List<Fault> refusals = List.of(Fault.values()).subList(0, Fault.VALUE_OF.ordinal());
+            Set<Fault> refusals = EnumSet.range(Fault.OWN_CLASS, Fault.COMMONS);
             refusals.forEach(outer::checkFirst);
             assertThat(outer.refusingFuture()).succeedsWithin(Duration.ofMinutes(1));
 

@@ -60,7 +60,8 @@ class NestedAtomicTests {
         context(Orders.class, Dropping.class, Correct.class).run(context -> {
             assertThat(context.getBean(Correct.class).returnedFuture("")).failsWithin(Duration.ofMinutes(1));
             assertThat(context.getBean(Orders.class).count()).isZero();
-            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Dropping.class).direct(""));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> context.getBean(Dropping.class).direct(""));
             assertThat(context.getBean(Orders.class).count()).isZero();
         });
 
@@ -138,7 +139,8 @@ class NestedAtomicTests {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> context.getBean(Plain.class).direct(""));
             assertThat(orders.count()).isEqualTo(1);
-            assertThatIllegalArgumentException().isThrownBy(() -> context.getBean(Catching.class).direct(""));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> context.getBean(Catching.class).direct(""));
             assertThat(orders.count()).isEqualTo(1);
         });
     }

@@ -54,7 +54,8 @@ record AtomicRules(List<Finding> findings, Map<Method, String> keptChanges, Inne
     private static AtomicRules check(Reach reach, boolean complete) {
         List<Command> commands = Command.allIn(reach);
         StateWrites writes = new StateWrites(reach);
-        Summaries summaries = new Summaries(reach, writes, commands.stream().map(Command::entry).toList());
+        Summaries summaries = new Summaries(
+                reach, writes, commands.stream().map(Command::entry).toList());
         List<Finding> found = new ArrayList<>();
         Findings findings = new Findings(reach, found);
         NestedAtomicRule nested = new NestedAtomicRule(reach, commands, summaries);

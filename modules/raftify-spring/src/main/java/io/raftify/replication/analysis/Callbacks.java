@@ -81,7 +81,8 @@ record Callbacks(Reach reach) {
         Set<Callback> candidates = in(call.receiver(), current);
         // The receiver may be an element of a field, such as a map of handlers.
         reach.sources(call.receiver())
-                .filter(source -> source instanceof Call lookup && lookup.owner().startsWith("java/util/"))
+                .filter(source ->
+                        source instanceof Call lookup && lookup.owner().startsWith("java/util/"))
                 .flatMap(lookup -> reach.fields(reach.sources(lookup.receiver())))
                 .flatMap(this::heldBy)
                 .forEach(candidates::add);

@@ -37,12 +37,14 @@ import org.springframework.core.KotlinDetector;
 final class Catches {
 
     /** An object of these types runs its callbacks only when it is used. */
-    private static final Pattern LAZY_TYPES = Pattern.compile("Ljava/util/(stream/|function/|Comparator;)|Lkotlin/sequences/");
+    private static final Pattern LAZY_TYPES =
+            Pattern.compile("Ljava/util/(stream/|function/|Comparator;)|Lkotlin/sequences/");
 
     private static final Set<String> FUTURE_TYPES =
             Set.of(CompletableFuture.class.getName(), CompletionStage.class.getName(), "reactor.core.publisher.Mono");
 
-    private static final Pattern RECOVERY = Pattern.compile("java/util/concurrent/\\w+ (exceptionally|handle)|reactor/core/publisher/Mono onError(Resume|Return|Complete)");
+    private static final Pattern RECOVERY = Pattern.compile(
+            "java/util/concurrent/\\w+ (exceptionally|handle)|reactor/core/publisher/Mono onError(Resume|Return|Complete)");
 
     /** A call that takes a callback. The receiver counts as the first argument. */
     private record Use(Call call, int argument) {}
@@ -57,8 +59,7 @@ final class Catches {
     /** The types that the catches around a call take. If the instruction yields a callback, this examines the calls that can run it. */
     Set<Class<?>> around(Site site) {
         return known.computeIfAbsent(
-                site,
-                unused -> dropsFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
+                site, unused -> dropsFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
     }
 
     /** The types that the handlers around a call replace by another exception, which a caller may catch. */

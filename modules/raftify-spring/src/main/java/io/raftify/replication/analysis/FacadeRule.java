@@ -19,7 +19,8 @@ import org.springframework.core.ResolvableType;
 @NullMarked
 record FacadeRule(Reach reach, StateWrites writes, Findings findings) {
 
-    private static final Pattern GETS_ELEMENT = Pattern.compile("java/util/\\S+ (get|getOrDefault|computeIfAbsent)\\(");
+    private static final Pattern GETS_ELEMENT =
+            Pattern.compile("(java/util|kotlin/collections)/\\S+ (get|getValue|getOrDefault|computeIfAbsent)\\(");
 
     void check(Site site) {
         if (site.opcode() == Opcodes.IF_ACMPEQ || site.opcode() == Opcodes.IF_ACMPNE) {
@@ -53,14 +54,15 @@ record FacadeRule(Reach reach, StateWrites writes, Findings findings) {
     }
 
     private boolean yieldsCollection(Site source) {
-        if (source instanceof Call call && call.is(GETS_ELEMENT)) {
-            boolean byDeclaration = reach.fields(reach.sources(call.receiver())).anyMatch(FacadeRule::holdsCollections);
-            if (byDeclaration) {
+        if (source instanceof Call call && !call.arguments().isEmpty() && call.is(GETS_ELEMENT)) {
+            SourceValue container = call.arguments().get(0);
+            if (reach.fields(reach.sources(container)).anyMatch(FacadeRule::holdsCollections)) {
                 return true;
             }
         }
         return declaredTypesOf(source)
-                .filter(type -> type.getSort() == Type.OBJECT && type.getInternalName().startsWith("java/util/"))
+                .filter(type ->
+                        type.getSort() == Type.OBJECT && type.getInternalName().startsWith("java/util/"))
                 .flatMap(type -> reach.load(source.code(), type.getInternalName()).stream())
                 .anyMatch(FacadeRule::isJdkCollection);
     }

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
 
     /** Matches the internal name of a class, a space and the name of a method. */
-    private static final Pattern ASSERTION = Pattern.compile("java/util/Objects requireNonNull"
-            + "|java/util/Optional(Int|Long|Double)? orElseThrow"
-            + "|(org/springframework/util/Assert|org/apache/commons/lang3?/Validate|com/google/common/base/(Preconditions|Verify)) \\w+");
+    private static final Pattern ASSERTION = Pattern.compile(
+            "java/util/Objects requireNonNull"
+                    + "|java/util/Optional(Int|Long|Double)? orElseThrow"
+                    + "|(org/springframework/util/Assert|org/apache/commons/lang3?/Validate|com/google/common/base/(Preconditions|Verify)) \\w+");
 
     /** Compilers throw these for the default of an exhaustive switch, and for a property that is not set. */
     static final Set<String> GENERATED_TYPES = Set.of(
@@ -53,12 +54,13 @@ final class Failures {
     private static final Pattern FAILS_FUTURE = Pattern.compile(
             "java/util/concurrent/CompletableFuture (failedFuture|failedStage|completeExceptionally)\\(|reactor/core/publisher/Mono error\\(");
 
-    private static final Pattern CANNOT_FAIL = Pattern.compile("\\S+ (size|isEmpty|hasNext|isPresent|iterator|clear)\\(\\)"
-            + "|java/lang/(Object <init>|Record <init>|StringBuilder |String valueOf|invoke/StringConcatFactory |Math (min|max|abs)\\()"
-            + "|java/lang/\\w+ valueOf\\([ZBCSIJFD]\\)|java/\\S+ <init>\\(\\)|\\S+(Exception|Error) <init>"
-            + "|java/util/(Optional (ofNullable|empty)|concurrent/CompletableFuture completed|concurrent/atomic/)"
-            + "|\\S+/(Log|Logger) |io/raftify/annotation/CommandContext (time|index|term|commandId|proposer)"
-            + "|kotlin/(jvm/internal/Intrinsics |ResultKt |coroutines/)");
+    private static final Pattern CANNOT_FAIL =
+            Pattern.compile("\\S+ (size|isEmpty|hasNext|isPresent|iterator|clear)\\(\\)"
+                    + "|java/lang/(Object <init>|Record <init>|StringBuilder |String valueOf|invoke/StringConcatFactory |Math (min|max|abs)\\()"
+                    + "|java/lang/\\w+ valueOf\\([ZBCSIJFD]\\)|java/\\S+ <init>\\(\\)|\\S+(Exception|Error) <init>"
+                    + "|java/util/(Optional (ofNullable|empty)|concurrent/CompletableFuture completed|concurrent/atomic/)"
+                    + "|\\S+/(Log|Logger) |io/raftify/annotation/CommandContext (time|index|term|commandId|proposer)"
+                    + "|kotlin/(jvm/internal/Intrinsics |ResultKt |coroutines/)");
 
     private static final Pattern CALCULATES = Pattern.compile("java/(lang/(Strict)?Math|math/\\w+) (?!<init>)");
     private static final Pattern UNBOXES = Pattern.compile("java/lang/\\w+ \\w+Value\\(\\)");

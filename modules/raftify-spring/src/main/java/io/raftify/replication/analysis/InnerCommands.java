@@ -50,13 +50,15 @@ public final class InnerCommands {
     /** @param complete whether the analysis has read all code that commands can run */
     static InnerCommands of(
             Reach reach, List<Command> commands, StateWrites writes, NestedAtomicRule rule, boolean complete) {
-        Set<Node> writers = reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
+        Set<Node> writers =
+                reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
         boolean hasExcuses = reach.sites().map(Site::code).distinct().anyMatch(InnerCommands::isExcused);
         Map<Key, Facts> facts = new HashMap<>();
         for (Command command : commands) {
             List<Body> bodies = CommandPaths.bodiesOf(command.entry(), reach).toList();
             Summary summary = rule.summaryOf(command);
-            boolean mayWrite = !complete || summary.write().isPresent() || bodies.stream().anyMatch(writers::contains);
+            boolean mayWrite =
+                    !complete || summary.write().isPresent() || bodies.stream().anyMatch(writers::contains);
             Optional<String> failure = bodies.isEmpty()
                     ? Optional.of("its code could not be analyzed")
                     : summary.failureAfterWrite()

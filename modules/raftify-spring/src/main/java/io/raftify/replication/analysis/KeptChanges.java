@@ -41,7 +41,11 @@ final class KeptChanges {
         for (Command command : commands) {
             if (command.atomicity() == Atomicity.DEFAULT) {
                 List<String> reasons = new ArrayList<>();
-                summaries.of(command.entry()).failureAfterWrite().map(Lines::describe).ifPresent(reasons::add);
+                summaries
+                        .of(command.entry())
+                        .failureAfterWrite()
+                        .map(Lines::describe)
+                        .ifPresent(reasons::add);
                 scheduleOfItself(command)
                         .ifPresent(call -> reasons.add("it can schedule its own task at " + call.place()));
                 if (!reasons.isEmpty()) {
@@ -85,7 +89,10 @@ final class KeptChanges {
         List<String> names = new ArrayList<>();
         for (Site origin : origins) {
             boolean ofOtherCaller = !methods.contains(origin.code())
-                    && origin.code().calls().flatMap(call -> reach.targets(call).stream()).anyMatch(methods::contains);
+                    && origin.code()
+                            .calls()
+                            .flatMap(call -> reach.targets(call).stream())
+                            .anyMatch(methods::contains);
             if (ofOtherCaller) {
                 continue;
             }

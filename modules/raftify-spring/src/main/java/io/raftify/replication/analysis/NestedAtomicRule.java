@@ -56,7 +56,8 @@ final class NestedAtomicRule {
     /** Adds at most one finding for each command that the outer one calls. */
     void check(Command outer, Findings findings) {
         Map<Command, Advice> found = new LinkedHashMap<>();
-        BinaryOperator<Advice> first = BinaryOperator.minBy(Comparator.comparing(each -> PRECEDENCE.indexOf(each.cause())));
+        BinaryOperator<Advice> first =
+                BinaryOperator.minBy(Comparator.comparing(each -> PRECEDENCE.indexOf(each.cause())));
         for (Step step : paths.from(outer.entry(), each -> endsSearch(each, outer))) {
             for (Command inner : commandsAt(step)) {
                 if (step.from() != null && !isReviewed(inner)) {

@@ -40,9 +40,10 @@ final class Summaries {
     private static final int MAX_ROUNDS = 6;
 
     /** These methods run at most one of their callbacks, and that one once. */
-    private static final Pattern RUNS_ONCE = Pattern.compile("java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
-            + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
-            + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
+    private static final Pattern RUNS_ONCE = Pattern.compile(
+            "java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
+                    + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
+                    + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
 
     /** A call on one of these types would otherwise lead to every collection, iterator or {@code equals} of the application. */
     private static final Pattern COMMON_TYPE = Pattern.compile("java/(lang/(Object|Iterable)|util/[\\w$]+) ");
@@ -169,18 +170,23 @@ final class Summaries {
     }
 
     private Summary ofCall(Call call, Invocation current) {
-        Operands operands = (position, path) -> writes.targetsOf(call.arguments().get(position), path);
+        Operands operands =
+                (position, path) -> writes.targetsOf(call.arguments().get(position), path);
         List<Callback> invoked = callbacks.invokedBy(call, current);
         Summary summary = Summary.NEVER;
         for (Callback callback : invoked) {
-            summary = summary.or(ofCallback(callback, call, (position, path) -> operands.targetsOf(position + 1, path)));
+            summary =
+                    summary.or(ofCallback(callback, call, (position, path) -> operands.targetsOf(position + 1, path)));
         }
         // A field that holds a lambda in one object may hold an instance of a class in another.
-        if (invoked.isEmpty() || reach.fields(reach.sources(call.receiver())).findAny().isPresent()) {
-            summary = summary.or(invoked.isEmpty() ? ofTarget(call, current, operands) : ofBodies(call, current, operands));
+        if (invoked.isEmpty()
+                || reach.fields(reach.sources(call.receiver())).findAny().isPresent()) {
+            summary = summary.or(
+                    invoked.isEmpty() ? ofTarget(call, current, operands) : ofBodies(call, current, operands));
         }
         if (Catches.returnsFuture(call) && Catches.losesFailure(call)) {
-            return summary.filter(ending -> ending.failure() == null || !ending.failure().inFuture());
+            return summary.filter(
+                    ending -> ending.failure() == null || !ending.failure().inFuture());
         }
         return summary;
     }
@@ -214,9 +220,10 @@ final class Summaries {
 
     private Summary calledWith(Invocation callee, Operands operands) {
         return summaryOf(callee)
-                .mapTargets(target -> target instanceof Argument part && part.method().equals(callee.method())
-                        ? operands.targetsOf(part.position(), part.path())
-                        : Set.of(target));
+                .mapTargets(target ->
+                        target instanceof Argument part && part.method().equals(callee.method())
+                                ? operands.targetsOf(part.position(), part.path())
+                                : Set.of(target));
     }
 
     private Class<?> receiverOf(Call call, Invocation current) {
@@ -241,7 +248,8 @@ final class Summaries {
                 .toList();
         return bodies.stream()
                 .filter(body -> inherited.stream()
-                        .noneMatch(lower -> lower != body.owner() && body.owner().isAssignableFrom(lower)))
+                        .noneMatch(
+                                lower -> lower != body.owner() && body.owner().isAssignableFrom(lower)))
                 .toList();
     }
 
@@ -250,7 +258,8 @@ final class Summaries {
         Summary runs = Summary.NEVER;
         for (Set<Callback> passed : callbacks.passedBy(call, current).values()) {
             for (Callback callback : runsCallbacks(call) ? passed : Set.<Callback>of()) {
-                runs = runs.or(ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
+                runs = runs.or(
+                        ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
         }
         if (runs.endings().isEmpty()) {

@@ -172,9 +172,7 @@ record Summary(Map<Ending, Lines> endings) {
             return this;
         }
         return map(ending -> new Ending(
-                ending.written(),
-                ending.failure() != null ? ending.failure().widened() : null,
-                ending.result()));
+                ending.written(), ending.failure() != null ? ending.failure().widened() : null, ending.result()));
     }
 
     Summary filter(Predicate<Ending> kept) {

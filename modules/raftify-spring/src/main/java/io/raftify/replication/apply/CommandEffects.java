@@ -1,6 +1,5 @@
 package io.raftify.replication.apply;
 
-import java.util.function.Consumer;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.InnerCommands;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -11,6 +10,7 @@ import io.raftify.replication.timers.TimerChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers what a command emits until it ends. Nested commands share it. Used by the apply thread. */

@@ -26,7 +26,8 @@ record InnerFailure(ReplicatedMethod outer, ReplicatedMethod inner, Throwable th
     Throwable asOutcome(Set<String> logged) {
         if (new Throwable().getStackTrace().length == 0) {
             throw new MemberBreakdownError(
-                    "the " + outer + " caught an exception of the " + inner + ", but this JVM records no stack traces, so it may"
+                    "the " + outer + " caught an exception of the " + inner
+                            + ", but this JVM records no stack traces, so it may"
                             + " decide the outcome differently. Remove -XX:-StackTraceInThrowable from its options",
                     new Error());
         }

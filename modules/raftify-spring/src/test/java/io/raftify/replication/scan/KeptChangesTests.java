@@ -65,7 +65,8 @@ class KeptChangesTests {
         assertThat(listed.get("Keeping.transfer"))
                 .matches(
                         "it can write at KeptChangesBeans.java:\\d+ and then fail on purpose at KeptChangesBeans.java:\\d+");
-        assertThat(listed.get("Keeping.byHelper")).matches("it can schedule its own task at KeptChangesBeans.java:\\d+");
+        assertThat(listed.get("Keeping.byHelper"))
+                .matches("it can schedule its own task at KeptChangesBeans.java:\\d+");
     }
 
     private static Application.Bean describe(Object bean, ClassFiles files) {
