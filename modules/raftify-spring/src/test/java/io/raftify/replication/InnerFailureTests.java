@@ -216,7 +216,7 @@ class InnerFailureTests {
 
         @ReplicatedCommand("outer.journal")
         @SuppressWarnings("NullAway")
-        public void journal(CommandContext context) {
+        public void journal(@Nullable CommandContext context) {
             attempt(() -> notes.add(null, context));
             attempt(() -> notes.continueAfter(new Position(1, 1), new Position(2, 2), 1, context));
             attempt(() -> notes.continueAfter(Position.START, new Position(2, 2), 1, context));

@@ -774,6 +774,11 @@ final class NestedAtomicBeans {
             }
         }
 
+        @ReplicatedQuery
+        public int failures() {
+            return failures;
+        }
+
         @ReplicatedCommand("logins.atomic")
         public void atomic(String password) {
             check(password);

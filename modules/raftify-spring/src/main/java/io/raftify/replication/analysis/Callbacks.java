@@ -34,7 +34,7 @@ record Callbacks(Reach reach) {
      * @param receiver the known type of {@code this}
      * @param callbacks by the position of the argument
      */
-    record Invocation(Code method, Class<?> receiver, Map<Integer, Set<Callback>> callbacks) {
+    record Invocation(Code method, Class<?> receiver, Map<Integer, Set<Closure>> callbacks) {
 
         int nesting() {
             return callbacks.values().stream()
@@ -46,7 +46,7 @@ record Callbacks(Reach reach) {
     }
 
     /** @param stage the call that has added the callback to a stream; null if it is in none */
-    record Callback(
+    record Closure(
             Site creation, Invocation creator, @Nullable Call stage) {}
 
     static boolean isLambda(Site site) {
@@ -55,10 +55,10 @@ record Callbacks(Reach reach) {
     }
 
     /** The callbacks among the arguments of a call, by their position. */
-    Map<Integer, Set<Callback>> passedBy(Call call, Invocation caller) {
-        Map<Integer, Set<Callback>> passed = new HashMap<>();
+    Map<Integer, Set<Closure>> passedBy(Call call, Invocation caller) {
+        Map<Integer, Set<Closure>> passed = new HashMap<>();
         for (int i = 0; i < call.arguments().size(); i++) {
-            Set<Callback> callbacks = in(call.arguments().get(i), caller);
+            Set<Closure> callbacks = in(call.arguments().get(i), caller);
             callbacks.removeIf(callback -> callback.creator().nesting() >= MAX_NESTING);
             if (!callbacks.isEmpty()) {
                 passed.put(i, callbacks);
@@ -67,18 +67,18 @@ record Callbacks(Reach reach) {
         return passed;
     }
 
-    Set<Callback> in(SourceValue value, Invocation current) {
-        Set<Callback> found = new LinkedHashSet<>();
+    Set<Closure> in(SourceValue value, Invocation current) {
+        Set<Closure> found = new LinkedHashSet<>();
         collect(value, current, null, new HashSet<>(), found);
         return found;
     }
 
     /** The callbacks whose own method the call runs, as {@code action.run()} does. */
-    List<Callback> invokedBy(Call call, Invocation current) {
+    List<Closure> invokedBy(Call call, Invocation current) {
         if (!call.isVirtual()) {
             return List.of();
         }
-        Set<Callback> candidates = in(call.receiver(), current);
+        Set<Closure> candidates = in(call.receiver(), current);
         // The receiver may be an element of a field, such as a map of handlers.
         reach.sources(call.receiver())
                 .filter(source ->
@@ -92,7 +92,7 @@ record Callbacks(Reach reach) {
     }
 
     /** The methods of an anonymous object that a call runs, or else those that a library can run. */
-    Stream<Body> methodsOf(Callback object, @Nullable Call call) {
+    Stream<Body> methodsOf(Closure object, @Nullable Call call) {
         Class<?> type = anonymousClassOf(object.creation());
         if (type == null) {
             return Stream.empty();
@@ -104,18 +104,18 @@ record Callbacks(Reach reach) {
                         .map(Body.class::cast);
     }
 
-    private boolean implementsCall(Callback callback, Call call) {
+    private boolean implementsCall(Closure callback, Call call) {
         return callback.creation().instruction() instanceof InvokeDynamicInsnNode lambda
                 ? lambda.name.equals(call.name())
                 : methodsOf(callback, call).findAny().isPresent();
     }
 
     private void collect(
-            SourceValue value, Invocation current, @Nullable Call stage, Set<Call> stages, Set<Callback> found) {
+            SourceValue value, Invocation current, @Nullable Call stage, Set<Call> stages, Set<Closure> found) {
         for (Site source : reach.sources(value).toList()) {
             Field field = reach.field(source);
             if (isLambda(source) || anonymousClassOf(source) != null) {
-                found.add(new Callback(source, current, stage));
+                found.add(new Closure(source, current, stage));
             } else if (source.instruction() instanceof VarInsnNode argument) {
                 current.callbacks().getOrDefault(argument.var, Set.of()).stream()
                         .map(passed -> inStage(passed, stage))
@@ -131,20 +131,20 @@ record Callbacks(Reach reach) {
         }
     }
 
-    private static Callback inStage(Callback callback, @Nullable Call stage) {
-        return callback.stage() == null ? new Callback(callback.creation(), callback.creator(), stage) : callback;
+    private static Closure inStage(Closure callback, @Nullable Call stage) {
+        return callback.stage() == null ? new Closure(callback.creation(), callback.creator(), stage) : callback;
     }
 
     private static boolean isContainer(Class<?> type) {
         return Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
-    private Stream<Callback> heldBy(Field field) {
+    private Stream<Closure> heldBy(Field field) {
         return reach.successors(new Access(field, false))
                 .filter(CallGraph.Callback.class::isInstance)
                 .flatMap(node -> reach.sitesOf(node).stream())
                 .filter(Callbacks::isLambda)
-                .map(lambda -> new Callback(lambda, new Invocation(lambda.code(), Object.class, Map.of()), null));
+                .map(lambda -> new Closure(lambda, new Invocation(lambda.code(), Object.class, Map.of()), null));
     }
 
     /** Kotlin keeps a function reference that captures nothing in a static field. */

@@ -165,7 +165,7 @@ final class Catches {
                 : site != null && site.opcode() == Opcodes.ATHROW && !rethrows(site);
     }
 
-    /** Whether a {@code throw} passes on the exception that a handler has taken. No instruction is the source of that one. */
+    /** Whether the instruction throws the exception that a handler has taken. No instruction is the source of that one. */
     static boolean rethrows(Site thrown) {
         return thrown.operand(0).insns.isEmpty();
     }

@@ -152,7 +152,7 @@ final class ControlFlow {
 
     private static @Nullable Boolean valueTestedAt(Site site, @Nullable Known known) {
         SourceValue value = known != null ? testedBy(site) : null;
-        return known != null && value != null && value.insns.contains(known.source()) ? known.value() : null;
+        return (known != null && value != null && value.insns.contains(known.source())) ? known.value() : null;
     }
 
     private @Nullable Known knownAfter(
@@ -175,7 +175,7 @@ final class ControlFlow {
             }
             boolean createsOptional =
                     call.owner().equals("java/util/Optional") && call.name().matches("of|empty");
-            return createsOptional && !call.isLater() ? call.name().equals("of") : null;
+            return (createsOptional && !call.isLater()) ? call.name().equals("of") : null;
         }
         return switch (site.opcode()) {
             case Opcodes.ICONST_0, Opcodes.ACONST_NULL -> false;

@@ -83,7 +83,7 @@ final class Failures {
     static @Nullable Boolean passesOn(Call call) {
         boolean needsPresence = NEEDS_PRESENCE.matcher(call.name()).matches();
         boolean tests = needsPresence || call.name().equals("isNull");
-        return tests && isAssertion(call.owner(), call.name()) ? needsPresence : null;
+        return (tests && isAssertion(call.owner(), call.name())) ? needsPresence : null;
     }
 
     /** Whether javac has generated the call, as it does for the receiver of a method reference and for the subject of a switch. */

@@ -7,7 +7,7 @@ import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.CallGraph.Body;
 import io.raftify.replication.analysis.CallGraph.Signature;
-import io.raftify.replication.analysis.Callbacks.Callback;
+import io.raftify.replication.analysis.Callbacks.Closure;
 import io.raftify.replication.analysis.Callbacks.Invocation;
 import io.raftify.replication.analysis.StateWrites.Operands;
 import io.raftify.replication.analysis.Summary.Argument;
@@ -64,7 +64,7 @@ final class Summaries {
     private final Map<Invocation, Map<AbstractInsnNode, Summary>> completeSteps = new HashMap<>();
 
     private final Set<Invocation> running = new HashSet<>();
-    private final Set<Callback> runningCallbacks = new HashSet<>();
+    private final Set<Closure> runningCallbacks = new HashSet<>();
     private int provisionalUses;
     private boolean changed;
 
@@ -163,7 +163,7 @@ final class Summaries {
 
     private Summary ofEscape(Site site, Invocation current) {
         Summary summary = Summary.RETURNS;
-        for (Callback callback : callbacks.in(site.operand(0), current)) {
+        for (Closure callback : callbacks.in(site.operand(0), current)) {
             summary = summary.or(ofCallback(callback, null, elementsOf(callback.stage())));
         }
         return summary;
@@ -172,9 +172,9 @@ final class Summaries {
     private Summary ofCall(Call call, Invocation current) {
         Operands operands =
                 (position, path) -> writes.targetsOf(call.arguments().get(position), path);
-        List<Callback> invoked = callbacks.invokedBy(call, current);
+        List<Closure> invoked = callbacks.invokedBy(call, current);
         Summary summary = Summary.NEVER;
-        for (Callback callback : invoked) {
+        for (Closure callback : invoked) {
             summary =
                     summary.or(ofCallback(callback, call, (position, path) -> operands.targetsOf(position + 1, path)));
         }
@@ -256,8 +256,8 @@ final class Summaries {
     private Summary ofLibrary(Call call, Invocation current, Operands operands) {
         Summary write = writes.ofLibrary(call, operands);
         Summary runs = Summary.NEVER;
-        for (Set<Callback> passed : callbacks.passedBy(call, current).values()) {
-            for (Callback callback : runsCallbacks(call) ? passed : Set.<Callback>of()) {
+        for (Set<Closure> passed : callbacks.passedBy(call, current).values()) {
+            for (Closure callback : runsCallbacks(call) ? passed : Set.<Closure>of()) {
                 runs = runs.or(
                         ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
@@ -293,7 +293,7 @@ final class Summaries {
      * @param call the call that invokes the callback; null if a library does
      * @param parameters the values that the callback receives, without those that it has captured
      */
-    private Summary ofCallback(Callback callback, @Nullable Call call, Operands parameters) {
+    private Summary ofCallback(Closure callback, @Nullable Call call, Operands parameters) {
         // A method reference can be its own receiver, as in a loop that wraps a callback.
         if (!runningCallbacks.add(callback)) {
             return Summary.RETURNS;
@@ -319,7 +319,7 @@ final class Summaries {
         });
     }
 
-    private Summary ofObject(Callback object, @Nullable Call call, Operands parameters) {
+    private Summary ofObject(Closure object, @Nullable Call call, Operands parameters) {
         SourceValue self = new SourceValue(1, object.creation().instruction());
         Operands operands = (position, path) ->
                 position == 0 ? writes.targetsOf(self, path) : parameters.targetsOf(position - 1, path);
