@@ -2,11 +2,12 @@ package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.InvokeDynamicInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.CallGraph.Body;
 import io.raftify.replication.analysis.CallGraph.Signature;
-import io.raftify.replication.analysis.Callbacks.Callback;
+import io.raftify.replication.analysis.Callbacks.Closure;
 import io.raftify.replication.analysis.Callbacks.Invocation;
 import io.raftify.replication.analysis.StateWrites.Operands;
 import io.raftify.replication.analysis.Summary.Argument;
@@ -39,9 +40,10 @@ final class Summaries {
     private static final int MAX_ROUNDS = 6;
 
     /** These methods run at most one of their callbacks, and that one once. */
-    private static final Pattern RUNS_ONCE = Pattern.compile("java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
-            + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
-            + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
+    private static final Pattern RUNS_ONCE = Pattern.compile(
+            "java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
+                    + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
+                    + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
 
     /** A call on one of these types would otherwise lead to every collection, iterator or {@code equals} of the application. */
     private static final Pattern COMMON_TYPE = Pattern.compile("java/(lang/(Object|Iterable)|util/[\\w$]+) ");
@@ -58,8 +60,11 @@ final class Summaries {
     /** The invocations of this round whose summary rests on one that was not complete. */
     private final Set<Invocation> provisional = new HashSet<>();
 
+    /** For those invocations, the summaries of the instructions that the next round need not compute again. */
+    private final Map<Invocation, Map<AbstractInsnNode, Summary>> completeSteps = new HashMap<>();
+
     private final Set<Invocation> running = new HashSet<>();
-    private final Set<Callback> runningCallbacks = new HashSet<>();
+    private final Set<Closure> runningCallbacks = new HashSet<>();
     private int provisionalUses;
     private boolean changed;
 
@@ -116,13 +121,32 @@ final class Summaries {
         }
         int usesBefore = provisionalUses;
         running.add(invocation);
-        Summary summary = ControlFlow.of(reach, invocation.method(), site -> at(site, invocation));
+        Map<AbstractInsnNode, Summary> steps = completeSteps.computeIfAbsent(invocation, none -> new HashMap<>());
+        Summary summary = ControlFlow.of(reach, invocation.method(), site -> stepAt(site, invocation, steps))
+                .withFewTypes();
         running.remove(invocation);
-        (provisionalUses == usesBefore ? complete : provisional).add(invocation);
+        if (provisionalUses == usesBefore) {
+            complete.add(invocation);
+            completeSteps.remove(invocation);
+        } else {
+            provisional.add(invocation);
+        }
         Summary earlier = latest.put(invocation, summary);
         changed |= earlier == null
                 || !earlier.endings().keySet().equals(summary.endings().keySet());
         return summary;
+    }
+
+    private Summary stepAt(Site site, Invocation current, Map<AbstractInsnNode, Summary> steps) {
+        Summary step = steps.get(site.instruction());
+        if (step == null) {
+            int usesBefore = provisionalUses;
+            step = at(site, current);
+            if (provisionalUses == usesBefore) {
+                steps.put(site.instruction(), step);
+            }
+        }
+        return step;
     }
 
     private Summary at(Site site, Invocation current) {
@@ -139,25 +163,30 @@ final class Summaries {
 
     private Summary ofEscape(Site site, Invocation current) {
         Summary summary = Summary.RETURNS;
-        for (Callback callback : callbacks.in(site.operand(0), current)) {
+        for (Closure callback : callbacks.in(site.operand(0), current)) {
             summary = summary.or(ofCallback(callback, null, elementsOf(callback.stage())));
         }
         return summary;
     }
 
     private Summary ofCall(Call call, Invocation current) {
-        Operands operands = (position, path) -> writes.targetsOf(call.arguments().get(position), path);
-        List<Callback> invoked = callbacks.invokedBy(call, current);
+        Operands operands =
+                (position, path) -> writes.targetsOf(call.arguments().get(position), path);
+        List<Closure> invoked = callbacks.invokedBy(call, current);
         Summary summary = Summary.NEVER;
-        for (Callback callback : invoked) {
-            summary = summary.or(ofCallback(callback, call, (position, path) -> operands.targetsOf(position + 1, path)));
+        for (Closure callback : invoked) {
+            summary =
+                    summary.or(ofCallback(callback, call, (position, path) -> operands.targetsOf(position + 1, path)));
         }
         // A field that holds a lambda in one object may hold an instance of a class in another.
-        if (invoked.isEmpty() || reach.fields(reach.sources(call.receiver())).findAny().isPresent()) {
-            summary = summary.or(invoked.isEmpty() ? ofTarget(call, current, operands) : ofBodies(call, current, operands));
+        if (invoked.isEmpty()
+                || reach.fields(reach.sources(call.receiver())).findAny().isPresent()) {
+            summary = summary.or(
+                    invoked.isEmpty() ? ofTarget(call, current, operands) : ofBodies(call, current, operands));
         }
         if (Catches.returnsFuture(call) && Catches.losesFailure(call)) {
-            return summary.filter(ending -> ending.failure() == null || !ending.failure().inFuture());
+            return summary.filter(
+                    ending -> ending.failure() == null || !ending.failure().inFuture());
         }
         return summary;
     }
@@ -165,7 +194,7 @@ final class Summaries {
     /** The summary of the method that a call or a method reference names. */
     private Summary ofTarget(Call call, Invocation current, Operands operands) {
         Summary own = ofBodies(call, current, operands);
-        if (bodiesOf(call, current).isEmpty()) {
+        if (own.endings().isEmpty() && bodiesOf(call, current).isEmpty()) {
             return ofLibrary(call, current, operands);
         }
         // A bean's proxy puts an exception into the future that it returns.
@@ -191,9 +220,10 @@ final class Summaries {
 
     private Summary calledWith(Invocation callee, Operands operands) {
         return summaryOf(callee)
-                .mapTargets(target -> target instanceof Argument part && part.method().equals(callee.method())
-                        ? operands.targetsOf(part.position(), part.path())
-                        : Set.of(target));
+                .mapTargets(target ->
+                        target instanceof Argument part && part.method().equals(callee.method())
+                                ? operands.targetsOf(part.position(), part.path())
+                                : Set.of(target));
     }
 
     private Class<?> receiverOf(Call call, Invocation current) {
@@ -218,17 +248,18 @@ final class Summaries {
                 .toList();
         return bodies.stream()
                 .filter(body -> inherited.stream()
-                        .noneMatch(lower -> lower != body.owner() && body.owner().isAssignableFrom(lower)))
+                        .noneMatch(
+                                lower -> lower != body.owner() && body.owner().isAssignableFrom(lower)))
                 .toList();
     }
 
     private Summary ofLibrary(Call call, Invocation current, Operands operands) {
         Summary write = writes.ofLibrary(call, operands);
         Summary runs = Summary.NEVER;
-        for (Map.Entry<Integer, Set<Callback>> passed :
-                callbacks.passedBy(call, current).entrySet()) {
-            for (Callback callback : runsCallbacks(call) ? passed.getValue() : Set.<Callback>of()) {
-                runs = runs.or(ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
+        for (Set<Closure> passed : callbacks.passedBy(call, current).values()) {
+            for (Closure callback : runsCallbacks(call) ? passed : Set.<Closure>of()) {
+                runs = runs.or(
+                        ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
         }
         if (runs.endings().isEmpty()) {
@@ -262,7 +293,7 @@ final class Summaries {
      * @param call the call that invokes the callback; null if a library does
      * @param parameters the values that the callback receives, without those that it has captured
      */
-    private Summary ofCallback(Callback callback, @Nullable Call call, Operands parameters) {
+    private Summary ofCallback(Closure callback, @Nullable Call call, Operands parameters) {
         // A method reference can be its own receiver, as in a loop that wraps a callback.
         if (!runningCallbacks.add(callback)) {
             return Summary.RETURNS;
@@ -288,7 +319,7 @@ final class Summaries {
         });
     }
 
-    private Summary ofObject(Callback object, @Nullable Call call, Operands parameters) {
+    private Summary ofObject(Closure object, @Nullable Call call, Operands parameters) {
         SourceValue self = new SourceValue(1, object.creation().instruction());
         Operands operands = (position, path) ->
                 position == 0 ? writes.targetsOf(self, path) : parameters.targetsOf(position - 1, path);
