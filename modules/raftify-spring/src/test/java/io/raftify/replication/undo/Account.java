@@ -47,8 +47,11 @@ final class Account implements Comparable<Account> {
     long balance;
     private final List<Posting> postings = new ArrayList<>();
 
-    @Derived private @Nullable Long total;
-    @Derived private @Nullable Posting largest;
+    @Derived
+    private @Nullable Long total;
+
+    @Derived
+    private @Nullable Posting largest;
 
     Account(long id) {
         this.id = id;
@@ -76,7 +79,9 @@ final class Account implements Comparable<Account> {
 
     Optional<Posting> largest() {
         if (largest == null) {
-            largest = postings.stream().max(Comparator.comparingLong(posting -> posting.amount)).orElse(null);
+            largest = postings.stream()
+                    .max(Comparator.comparingLong(posting -> posting.amount))
+                    .orElse(null);
         }
         return Optional.ofNullable(largest);
     }

@@ -48,11 +48,12 @@ final class CollectionShape<E, C extends Collection<E>> implements Shape<C> {
     }
 
     static <E> Shape<Collection<E>> collectionOf(Shape<E> element) {
-        return new CollectionShape<E, Collection<E>>(element, (turn, content) -> switch (turn.below(element.isKey() ? 4 : 2)) {
-            case 0 -> newList(turn, content);
-            case 1 -> newQueue(turn, content);
-            default -> newKeyed(turn, content);
-        });
+        return new CollectionShape<E, Collection<E>>(
+                element, (turn, content) -> switch (turn.below(element.isKey() ? 4 : 2)) {
+                    case 0 -> newList(turn, content);
+                    case 1 -> newQueue(turn, content);
+                    default -> newKeyed(turn, content);
+                });
     }
 
     private static <E> List<E> newList(Turn turn, Collection<E> content) {
@@ -117,7 +118,9 @@ final class CollectionShape<E, C extends Collection<E>> implements Shape<C> {
         boolean ordered = isOrdered(turn, collection);
         CollectionSteps<E> steps = new CollectionSteps<>(turn, element, collection, ordered);
         if (collection.size() < 3 && turn.oneIn(2)) {
-            new Choice(turn).see("fill", () -> collection.addAll(steps.values())).take();
+            new Choice(turn)
+                    .see("fill", () -> collection.addAll(steps.values()))
+                    .take();
         }
         C other = turn.held(this).orElse(collection);
         // What an ArrayDeque does with itself as an argument depends on its capacity.

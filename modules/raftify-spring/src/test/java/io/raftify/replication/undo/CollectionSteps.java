@@ -65,7 +65,13 @@ final class CollectionSteps<E> {
     private void addReads(Choice choice) {
         choice.see("contains", () -> collection.contains(value()))
                 .see("containsAll", () -> collection.containsAll(values()))
-                .step("for", () -> visit(each -> { for (E next : collection) { each.accept(next); } }))
+                .step(
+                        "for",
+                        () -> visit(each -> {
+                            for (E next : collection) {
+                                each.accept(next);
+                            }
+                        }))
                 .step("forEach", () -> visit(collection::forEach))
                 .step("forEachRemaining", () -> visit(collection.iterator()::forEachRemaining))
                 .step("stream", () -> visit(collection.stream().filter(filter())::forEach))
@@ -74,13 +80,17 @@ final class CollectionSteps<E> {
                 .step("toArray(array)", () -> useOneOf(cast(collection.toArray(new Object[0]))))
                 .step("toArray(generator)", () -> useOneOf(cast(collection.toArray(Object[]::new))));
         if (ordered) {
-            choice.use("findFirst", element, () -> collection.stream().skip(turn.below(3)).findFirst().orElse(null));
+            choice.use(
+                    "findFirst",
+                    element,
+                    () -> collection.stream().skip(turn.below(3)).findFirst().orElse(null));
         }
         if (ordered && element.isKey()) {
             choice.see("toString", collection::toString);
         }
         if (!turn.needsSnapshots()) {
-            choice.step("parallelStream", () -> useOneOf(collection.parallelStream().toList()));
+            choice.step(
+                    "parallelStream", () -> useOneOf(collection.parallelStream().toList()));
         }
     }
 
@@ -103,7 +113,12 @@ final class CollectionSteps<E> {
         if (ordered && (turn.mayDependOnLayout() || collection instanceof List)) {
             choice.step("write in forEach", () -> collection.forEach(interference()))
                     .step("write in a stream", () -> collection.stream().forEach(interference()))
-                    .step("write in a loop", () -> { Consumer<E> write = interference(); for (E next : collection) { write.accept(next); } });
+                    .step("write in a loop", () -> {
+                        Consumer<E> write = interference();
+                        for (E next : collection) {
+                            write.accept(next);
+                        }
+                    });
         }
     }
 
@@ -130,7 +145,8 @@ final class CollectionSteps<E> {
         if (!ordered) {
             elements.sort(Comparator.comparing(each -> turn.label(element, each)));
         }
-        List<String> labels = elements.stream().map(each -> turn.label(element, each)).toList();
+        List<String> labels =
+                elements.stream().map(each -> turn.label(element, each)).toList();
         turn.see(labels);
         if (!elements.isEmpty()) {
             int index = turn.below(elements.size());

@@ -72,7 +72,9 @@ final class ContractRunner {
     void check(String name, TestSuite suite) {
         runAll(suite);
         System.out.println(name + ": " + passed + " cases passed, " + failedWhenPlain + " fail without a facade");
-        assertThat(failures.stream().limit(5)).as("the first of %d failures", failures.size()).isEmpty();
+        assertThat(failures.stream().limit(5))
+                .as("the first of %d failures", failures.size())
+                .isEmpty();
         assertThat(passed).isGreaterThan(50);
         assertThat(failedWhenPlain).as("cases that the plain collection fails").isLessThan(passed / 20);
     }

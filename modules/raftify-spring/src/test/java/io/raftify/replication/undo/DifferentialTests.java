@@ -26,7 +26,8 @@ class DifferentialTests {
     @Test
     @Tag("slow")
     void thousandsOfWorldsEqualPlainJava() {
-        Seeds.check(3_000, seed -> compare(seed, seed % 4 == 0 ? Turn.Mode.WITHOUT_ROLLBACKS : Turn.Mode.WITH_ROLLBACKS));
+        Seeds.check(
+                3_000, seed -> compare(seed, seed % 4 == 0 ? Turn.Mode.WITHOUT_ROLLBACKS : Turn.Mode.WITH_ROLLBACKS));
     }
 
     private static void compare(long seed, Turn.Mode mode) {
@@ -40,7 +41,10 @@ class DifferentialTests {
                 Lines.assertSame("The trace", turn.trace(), expected);
                 Picture.of(logged.bean).assertEquals(plain.picture());
             } catch (AssertionError | RuntimeException failure) {
-                throw new AssertionError("command " + command.number() + ", " + command.fate() + ": " + failure.getMessage() + "\n" + turn, failure);
+                throw new AssertionError(
+                        "command " + command.number() + ", " + command.fate() + ": " + failure.getMessage() + "\n"
+                                + turn,
+                        failure);
             }
             if (turn.oneIn(3)) {
                 long unused = logged.bean.query();

@@ -26,8 +26,23 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 class FacadeClassesTests {
 
-    private static final List<String> VIEWS = List.of("keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap",
-            "descendingSet", "headSet", "tailSet", "headMap", "tailMap", "subList", "reversed", "sequencedKeySet", "sequencedValues", "sequencedEntrySet");
+    private static final List<String> VIEWS = List.of(
+            "keySet",
+            "values",
+            "entrySet",
+            "navigableKeySet",
+            "descendingKeySet",
+            "descendingMap",
+            "descendingSet",
+            "headSet",
+            "tailSet",
+            "headMap",
+            "tailMap",
+            "subList",
+            "reversed",
+            "sequencedKeySet",
+            "sequencedValues",
+            "sequencedEntrySet");
 
     private final FacadeFields plain = new FacadeFields();
     private final FacadeFields guarded = new FacadeFields();
@@ -58,9 +73,11 @@ class FacadeClassesTests {
         for (int i = 0; i < plain.unwrapped().size(); i++) {
             Object collection = plain.unwrapped().get(i);
             Map<String, Object> views = viewsOf(guarded.unwrapped().get(i));
-            viewsOf(collection).forEach((name, view) -> castsOf(view)
-                    .filter(type -> !type.isInstance(views.get(name)))
-                    .forEach(type -> misfits.add(collection.getClass().getSimpleName() + "." + name + " is no " + type.getSimpleName())));
+            viewsOf(collection)
+                    .forEach((name, view) -> castsOf(view)
+                            .filter(type -> !type.isInstance(views.get(name)))
+                            .forEach(type -> misfits.add(collection.getClass().getSimpleName() + "." + name + " is no "
+                                    + type.getSimpleName())));
         }
 
         assertThat(misfits).isEmpty();
@@ -75,11 +92,22 @@ class FacadeClassesTests {
 
     private static Map<String, Object> viewsOf(Object collection) {
         Map<String, Object> views = new TreeMap<>();
-        for (Class<?> type : List.of(List.class, NavigableSet.class, NavigableMap.class, Deque.class, LinkedHashSet.class, LinkedHashMap.class, Map.class)) {
+        for (Class<?> type : List.of(
+                List.class,
+                NavigableSet.class,
+                NavigableMap.class,
+                Deque.class,
+                LinkedHashSet.class,
+                LinkedHashMap.class,
+                Map.class)) {
             for (Method method : type.getMethods()) {
                 if (type.isInstance(collection) && VIEWS.contains(method.getName())) {
-                    Object[] arguments = Stream.of(method.getParameterTypes()).map(FacadeClassesTests::argumentOf).toArray();
-                    views.put(method.getName() + "/" + arguments.length, Objects.requireNonNull(ReflectionUtils.invokeMethod(method, collection, arguments)));
+                    Object[] arguments = Stream.of(method.getParameterTypes())
+                            .map(FacadeClassesTests::argumentOf)
+                            .toArray();
+                    views.put(
+                            method.getName() + "/" + arguments.length,
+                            Objects.requireNonNull(ReflectionUtils.invokeMethod(method, collection, arguments)));
                 }
             }
         }

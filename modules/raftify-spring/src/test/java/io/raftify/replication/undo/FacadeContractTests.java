@@ -24,7 +24,10 @@ class FacadeContractTests {
 
     private static final Feature<?>[] LIST = {ALLOWS_NULL_VALUES, FAILS_FAST_ON_CONCURRENT_MODIFICATION};
     private static final Feature<?>[] HASH_MAP = {
-        MapFeature.ALLOWS_NULL_KEYS, MapFeature.ALLOWS_NULL_VALUES, MapFeature.ALLOWS_ANY_NULL_QUERIES, MapFeature.FAILS_FAST_ON_CONCURRENT_MODIFICATION
+        MapFeature.ALLOWS_NULL_KEYS,
+        MapFeature.ALLOWS_NULL_VALUES,
+        MapFeature.ALLOWS_ANY_NULL_QUERIES,
+        MapFeature.FAILS_FAST_ON_CONCURRENT_MODIFICATION
     };
 
     @SuppressWarnings("ImmutableEnumChecker")
@@ -39,18 +42,32 @@ class FacadeContractTests {
         ARRAY_DEQUE(suites -> suites.queue(bean -> bean.arrayDeque), ALLOWS_NULL_QUERIES, KNOWN_ORDER),
         CONCURRENT_QUEUE(suites -> suites.queue(bean -> bean.concurrentQueue), ALLOWS_NULL_QUERIES, KNOWN_ORDER),
         CONCURRENT_DEQUE(suites -> suites.queue(bean -> bean.concurrentDeque), ALLOWS_NULL_QUERIES, KNOWN_ORDER),
-        PRIORITY_QUEUE(suites -> suites.queue(bean -> bean.priorityQueue), ALLOWS_NULL_QUERIES, FAILS_FAST_ON_CONCURRENT_MODIFICATION),
+        PRIORITY_QUEUE(
+                suites -> suites.queue(bean -> bean.priorityQueue),
+                ALLOWS_NULL_QUERIES,
+                FAILS_FAST_ON_CONCURRENT_MODIFICATION),
         HASH_SET(suites -> suites.set(bean -> bean.hashSet), LIST),
-        LINKED_SET(suites -> suites.set(bean -> bean.linkedSet), ALLOWS_NULL_VALUES, FAILS_FAST_ON_CONCURRENT_MODIFICATION, KNOWN_ORDER),
+        LINKED_SET(
+                suites -> suites.set(bean -> bean.linkedSet),
+                ALLOWS_NULL_VALUES,
+                FAILS_FAST_ON_CONCURRENT_MODIFICATION,
+                KNOWN_ORDER),
         SYNCHRONIZED_SET(suites -> suites.set(bean -> bean.synchronizedSet), ALLOWS_NULL_VALUES, KNOWN_ORDER),
         CONCURRENT_SET(suites -> suites.set(bean -> bean.concurrentSet)),
-        TREE_SET(suites -> suites.navigableSet(bean -> bean.treeSet), FAILS_FAST_ON_CONCURRENT_MODIFICATION, KNOWN_ORDER),
+        TREE_SET(
+                suites -> suites.navigableSet(bean -> bean.treeSet),
+                FAILS_FAST_ON_CONCURRENT_MODIFICATION,
+                KNOWN_ORDER),
         SKIP_LIST_SET(suites -> suites.navigableSet(bean -> bean.skipListSet), KNOWN_ORDER),
         HASH_MAP(suites -> suites.map(bean -> bean.hashMap), FacadeContractTests.HASH_MAP),
         LINKED_MAP(suites -> suites.map(bean -> bean.linkedMap), ordered(FacadeContractTests.HASH_MAP)),
         SYNCHRONIZED_MAP(suites -> suites.map(bean -> bean.synchronizedMap), ordered(FacadeContractTests.HASH_MAP)),
         CONCURRENT_MAP(suites -> suites.concurrentMap(bean -> bean.concurrentMap)),
-        TREE_MAP(suites -> suites.navigableMap(bean -> bean.treeMap), MapFeature.ALLOWS_NULL_VALUES, MapFeature.FAILS_FAST_ON_CONCURRENT_MODIFICATION, KNOWN_ORDER),
+        TREE_MAP(
+                suites -> suites.navigableMap(bean -> bean.treeMap),
+                MapFeature.ALLOWS_NULL_VALUES,
+                MapFeature.FAILS_FAST_ON_CONCURRENT_MODIFICATION,
+                KNOWN_ORDER),
         SKIP_LIST_MAP(suites -> suites.concurrentNavigableMap(bean -> bean.skipListMap), KNOWN_ORDER);
 
         private final Function<ContractSuites, TestSuite> suite;
@@ -67,7 +84,8 @@ class FacadeContractTests {
 
         void check(Feature<?>... more) {
             ContractRunner runner = new ContractRunner();
-            List<Feature<?>> all = Stream.concat(features.stream(), Stream.of(more)).toList();
+            List<Feature<?>> all =
+                    Stream.concat(features.stream(), Stream.of(more)).toList();
             runner.check(name(), suite.apply(new ContractSuites(runner, all)));
         }
     }

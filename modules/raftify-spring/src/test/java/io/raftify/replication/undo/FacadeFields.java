@@ -33,32 +33,92 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FacadeFields {
 
-    @ReplicatedState final List<String> arrayList = new ArrayList<>();
-    @ReplicatedState final LinkedList<String> linkedList = new LinkedList<>();
-    @ReplicatedState final List<String> vector = new Vector<>();
-    @ReplicatedState final List<String> stack = new Stack<>();
-    @ReplicatedState final List<String> copyOnWriteList = new CopyOnWriteArrayList<>();
-    @ReplicatedState final Queue<String> arrayDeque = new ArrayDeque<>();
-    @ReplicatedState final Queue<String> concurrentQueue = new ConcurrentLinkedQueue<>();
-    @ReplicatedState final Queue<String> concurrentDeque = new ConcurrentLinkedDeque<>();
-    @ReplicatedState final Queue<String> priorityQueue = new PriorityQueue<>();
-    @ReplicatedState final Set<String> hashSet = new HashSet<>();
-    @ReplicatedState final Set<String> linkedSet = new LinkedHashSet<>();
-    @ReplicatedState final NavigableSet<String> treeSet = new TreeSet<>();
-    @ReplicatedState final Set<String> concurrentSet = ConcurrentHashMap.newKeySet();
-    @ReplicatedState final NavigableSet<String> skipListSet = new ConcurrentSkipListSet<>();
-    @ReplicatedState final Map<String, String> hashMap = new HashMap<>();
-    @ReplicatedState final Map<String, String> linkedMap = new LinkedHashMap<>();
-    @ReplicatedState final NavigableMap<String, String> treeMap = new TreeMap<>();
-    @ReplicatedState final Map<String, String> concurrentMap = new ConcurrentHashMap<>();
-    @ReplicatedState final NavigableMap<String, String> skipListMap = new ConcurrentSkipListMap<>();
-    @ReplicatedState final List<String> synchronizedList = Collections.synchronizedList(new ArrayList<>());
-    @ReplicatedState final Set<String> synchronizedSet = Collections.synchronizedSet(new LinkedHashSet<>());
-    @ReplicatedState final Map<String, String> synchronizedMap = Collections.synchronizedMap(new LinkedHashMap<>());
+    @ReplicatedState
+    final List<String> arrayList = new ArrayList<>();
+
+    @ReplicatedState
+    final LinkedList<String> linkedList = new LinkedList<>();
+
+    @ReplicatedState
+    final List<String> vector = new Vector<>();
+
+    @ReplicatedState
+    final List<String> stack = new Stack<>();
+
+    @ReplicatedState
+    final List<String> copyOnWriteList = new CopyOnWriteArrayList<>();
+
+    @ReplicatedState
+    final Queue<String> arrayDeque = new ArrayDeque<>();
+
+    @ReplicatedState
+    final Queue<String> concurrentQueue = new ConcurrentLinkedQueue<>();
+
+    @ReplicatedState
+    final Queue<String> concurrentDeque = new ConcurrentLinkedDeque<>();
+
+    @ReplicatedState
+    final Queue<String> priorityQueue = new PriorityQueue<>();
+
+    @ReplicatedState
+    final Set<String> hashSet = new HashSet<>();
+
+    @ReplicatedState
+    final Set<String> linkedSet = new LinkedHashSet<>();
+
+    @ReplicatedState
+    final NavigableSet<String> treeSet = new TreeSet<>();
+
+    @ReplicatedState
+    final Set<String> concurrentSet = ConcurrentHashMap.newKeySet();
+
+    @ReplicatedState
+    final NavigableSet<String> skipListSet = new ConcurrentSkipListSet<>();
+
+    @ReplicatedState
+    final Map<String, String> hashMap = new HashMap<>();
+
+    @ReplicatedState
+    final Map<String, String> linkedMap = new LinkedHashMap<>();
+
+    @ReplicatedState
+    final NavigableMap<String, String> treeMap = new TreeMap<>();
+
+    @ReplicatedState
+    final Map<String, String> concurrentMap = new ConcurrentHashMap<>();
+
+    @ReplicatedState
+    final NavigableMap<String, String> skipListMap = new ConcurrentSkipListMap<>();
+
+    @ReplicatedState
+    final List<String> synchronizedList = Collections.synchronizedList(new ArrayList<>());
+
+    @ReplicatedState
+    final Set<String> synchronizedSet = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    @ReplicatedState
+    final Map<String, String> synchronizedMap = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /** The fields that hold a facade without a wrapper. */
     List<Object> unwrapped() {
-        return List.of(arrayList, linkedList, vector, stack, copyOnWriteList, arrayDeque, concurrentQueue, concurrentDeque,
-                hashSet, linkedSet, treeSet, concurrentSet, skipListSet, hashMap, linkedMap, treeMap, concurrentMap, skipListMap);
+        return List.of(
+                arrayList,
+                linkedList,
+                vector,
+                stack,
+                copyOnWriteList,
+                arrayDeque,
+                concurrentQueue,
+                concurrentDeque,
+                hashSet,
+                linkedSet,
+                treeSet,
+                concurrentSet,
+                skipListSet,
+                hashMap,
+                linkedMap,
+                treeMap,
+                concurrentMap,
+                skipListMap);
     }
 }

@@ -29,18 +29,35 @@ class FacadeRulesTests {
 
     static final class Team {
         List<String> names = new ArrayList<>();
+
         @Nullable List<Account> members;
     }
 
     static final class Bank {
-        @ReplicatedState final List<Account> accounts = new ArrayList<>();
-        @ReplicatedState final Map<String, Account> byName = new LinkedHashMap<>();
-        @ReplicatedState final ConcurrentHashMap<String, Account> concurrent = new ConcurrentHashMap<>();
-        @ReplicatedState final Map<String, Account> recent = new Shapes.EvictingMap<>();
-        @ReplicatedState final Map<Integer, Deque<Account>> levels = new TreeMap<>();
-        @ReplicatedState final Deque<String> waiting = new ArrayDeque<>();
-        @ReplicatedState final List<String> words = new ArrayList<>();
-        @ReplicatedState Team team = new Team();
+        @ReplicatedState
+        final List<Account> accounts = new ArrayList<>();
+
+        @ReplicatedState
+        final Map<String, Account> byName = new LinkedHashMap<>();
+
+        @ReplicatedState
+        final ConcurrentHashMap<String, Account> concurrent = new ConcurrentHashMap<>();
+
+        @ReplicatedState
+        final Map<String, Account> recent = new Shapes.EvictingMap<>();
+
+        @ReplicatedState
+        final Map<Integer, Deque<Account>> levels = new TreeMap<>();
+
+        @ReplicatedState
+        final Deque<String> waiting = new ArrayDeque<>();
+
+        @ReplicatedState
+        final List<String> words = new ArrayList<>();
+
+        @ReplicatedState
+        Team team = new Team();
+
         Set<String> names = Set.of();
 
         void fill() {
@@ -57,9 +74,15 @@ class FacadeRulesTests {
     }
 
     static final class Aliased {
-        @ReplicatedState final List<String> passedOn = new ArrayList<>(List.of("a"));
-        @ReplicatedState final Map<String, String> viewed = new TreeMap<>(Map.of("a", "b"));
-        @ReplicatedState final List<String> own = new ArrayList<>();
+        @ReplicatedState
+        final List<String> passedOn = new ArrayList<>(List.of("a"));
+
+        @ReplicatedState
+        final Map<String, String> viewed = new TreeMap<>(Map.of("a", "b"));
+
+        @ReplicatedState
+        final List<String> own = new ArrayList<>();
+
         final List<String> alias = passedOn;
         final Set<String> keys = viewed.keySet();
     }

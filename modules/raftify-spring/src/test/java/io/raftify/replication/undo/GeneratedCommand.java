@@ -28,7 +28,9 @@ record GeneratedCommand(long seed, int number, Turn.Mode mode) {
     private static final int NEIGHBORS = 3;
 
     static List<GeneratedCommand> history(long seed, Turn.Mode mode) {
-        return IntStream.range(0, PER_WORLD).mapToObj(number -> new GeneratedCommand(seed, number, mode)).toList();
+        return IntStream.range(0, PER_WORLD)
+                .mapToObj(number -> new GeneratedCommand(seed, number, mode))
+                .toList();
     }
 
     Fate fate() {

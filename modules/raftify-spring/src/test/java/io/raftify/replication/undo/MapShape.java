@@ -69,7 +69,8 @@ final class MapShape<K, V, M extends Map<K, V>> implements Shape<M> {
             content.put(turn.value(keys), turn.value(values));
         }
         if (keys instanceof WordShape && values instanceof WordShape && turn.oneIn(3)) {
-            IntStream.range(0, CollectionShape.LARGE).forEach(number -> content.put((K) WordShape.numbered(number), (V) "many"));
+            IntStream.range(0, CollectionShape.LARGE)
+                    .forEach(number -> content.put((K) WordShape.numbered(number), (V) "many"));
         }
         return copy.apply(turn, content);
     }
@@ -77,11 +78,16 @@ final class MapShape<K, V, M extends Map<K, V>> implements Shape<M> {
     @Override
     public void use(Turn turn, M map) {
         if (map.size() < 3 && turn.oneIn(2)) {
-            new Choice(turn).step("fill", () -> turn.repeat(6, () -> map.put(turn.value(keys), turn.value(values)))).take();
+            new Choice(turn)
+                    .step("fill", () -> turn.repeat(6, () -> map.put(turn.value(keys), turn.value(values))))
+                    .take();
         }
         M other = turn.held(this).orElse(map);
         if (turn.oneIn(12) && isOrdered(turn, other) && isOrdered(turn, map)) {
-            new Choice(turn).see("equals(held)", () -> map.equals(other)).step("putAll(held)", () -> map.putAll(other)).take();
+            new Choice(turn)
+                    .see("equals(held)", () -> map.equals(other))
+                    .step("putAll(held)", () -> map.putAll(other))
+                    .take();
         } else {
             new MapSteps<>(turn, keys, values, map, isOrdered(turn, map)).take();
         }

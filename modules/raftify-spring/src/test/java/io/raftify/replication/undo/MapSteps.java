@@ -82,7 +82,9 @@ final class MapSteps<K, V> {
                 .step("remove(key, its value)", () -> withItsValue((key, value) -> map.remove(key, value)))
                 .use("replace", values, () -> map.replace(key(), value()))
                 .step("replace(key, its value)", () -> withItsValue((key, value) -> map.replace(key, value, value())))
-                .step("move to the end", () -> withItsValue((key, value) -> map.remove(key) != null && map.put(key, value) == null))
+                .step(
+                        "move to the end",
+                        () -> withItsValue((key, value) -> map.remove(key) != null && map.put(key, value) == null))
                 .use("computeIfAbsent", values, this::computeIfAbsent)
                 .use("computeIfPresent", values, () -> map.computeIfPresent(key(), remapping()))
                 .use("compute", values, () -> map.compute(key(), remapping()))
@@ -209,13 +211,20 @@ final class MapSteps<K, V> {
         }
         return choice.step("reversed", () -> useView((Map<K, V>) Sequenced.MAP.call(map, "reversed")))
                 .step("sequencedKeySet", () -> useView(keys, (Set<K>) Sequenced.MAP.call(map, "sequencedKeySet")))
-                .step("sequencedValues", () -> useView(values, (Collection<V>) Sequenced.MAP.call(map, "sequencedValues")))
-                .step("sequencedEntrySet", () -> useView(entries, (Set<Map.Entry<K, V>>) Sequenced.MAP.call(map, "sequencedEntrySet")));
+                .step(
+                        "sequencedValues",
+                        () -> useView(values, (Collection<V>) Sequenced.MAP.call(map, "sequencedValues")))
+                .step(
+                        "sequencedEntrySet",
+                        () -> useView(entries, (Set<Map.Entry<K, V>>) Sequenced.MAP.call(map, "sequencedEntrySet")));
     }
 
     private Choice addConcurrentSteps(Choice choice, ConcurrentHashMap<K, V> concurrent) {
         K wanted = key();
-        return choice.use("search", values, () -> concurrent.search(Long.MAX_VALUE, (key, value) -> key.equals(wanted) ? value : null))
+        return choice.use(
+                        "search",
+                        values,
+                        () -> concurrent.search(Long.MAX_VALUE, (key, value) -> key.equals(wanted) ? value : null))
                 .step("forEachValue", () -> visitValues(each -> concurrent.forEachValue(Long.MAX_VALUE, each)))
                 .step("elements", () -> visitValues(concurrent.elements().asIterator()::forEachRemaining))
                 .step("keySet(value)", () -> useView(keys, concurrent.keySet(value())));

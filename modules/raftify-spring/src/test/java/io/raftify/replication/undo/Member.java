@@ -21,13 +21,15 @@ import org.springframework.test.util.AopTestUtils;
 record Member<B>(ApplicationContext context, Class<B> type) {
 
     static <B> void run(Class<B> type, ThrowingConsumer<Member<B>> test) {
-        // The generated commands use reflection, random numbers and the order of hash tables, which the startup check reports.
-        ReplicationTestSupport.checking(DeterminismCheck.OFF, ReplicationTestSupport.context(type)).run(context -> {
-            Member<B> member = new Member<>(context, type);
-            member.node().setFormatLevel(FormatLevel.HIGHEST);
-            context.getBean(ReplicatedStateMachine.class).useFormatLevel(FormatLevel.HIGHEST);
-            test.accept(member);
-        });
+        // The generated commands use reflection, random numbers and the order of hash tables, which the startup check
+        // reports.
+        ReplicationTestSupport.checking(DeterminismCheck.OFF, ReplicationTestSupport.context(type))
+                .run(context -> {
+                    Member<B> member = new Member<>(context, type);
+                    member.node().setFormatLevel(FormatLevel.HIGHEST);
+                    context.getBean(ReplicatedStateMachine.class).useFormatLevel(FormatLevel.HIGHEST);
+                    test.accept(member);
+                });
     }
 
     B bean() {

@@ -16,8 +16,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class MemberRulesTests {
 
     static class Seats {
-        @ReplicatedState private BitSet taken = new BitSet();
-        @ReplicatedState private int visits;
+        @ReplicatedState
+        private BitSet taken = new BitSet();
+
+        @ReplicatedState
+        private int visits;
 
         @ReplicatedCommand(value = "visit", atomic = true)
         public void visit() {
@@ -41,7 +44,8 @@ class MemberRulesTests {
     }
 
     static class Balances {
-        @ReplicatedState private long[] balances = {10};
+        @ReplicatedState
+        private long[] balances = {10};
 
         @ReplicatedCommand(value = "withdraw", atomic = true)
         public long withdraw(long amount) {

@@ -69,30 +69,34 @@ final class MutableKeys {
         }
     }
 
-    static final Shape<Badge> BADGE = new KeyShape<>(turn -> new Badge(turn.below(12)), (turn, badge) -> badge.number = turn.below(12));
+    static final Shape<Badge> BADGE =
+            new KeyShape<>(turn -> new Badge(turn.below(12)), (turn, badge) -> badge.number = turn.below(12));
 
-    static final Shape<List<Badge>> BADGE_LIST = new KeyShape<>(turn -> new ArrayList<>(List.of(BADGE.create(turn))), (turn, list) -> {
-        if (turn.oneIn(2)) {
-            list.add(BADGE.create(turn));
-        } else {
-            BADGE.use(turn, list.get(0));
-        }
-    });
+    static final Shape<List<Badge>> BADGE_LIST =
+            new KeyShape<>(turn -> new ArrayList<>(List.of(BADGE.create(turn))), (turn, list) -> {
+                if (turn.oneIn(2)) {
+                    list.add(BADGE.create(turn));
+                } else {
+                    BADGE.use(turn, list.get(0));
+                }
+            });
 
     /** Its hash depends on a set whose own keys change. */
-    static final Shape<Set<Badge>> BADGE_SET = new KeyShape<>(turn -> new TreeSet<>(List.of(BADGE.create(turn))), (turn, set) -> rekey(turn, BADGE, set));
+    static final Shape<Set<Badge>> BADGE_SET =
+            new KeyShape<>(turn -> new TreeSet<>(List.of(BADGE.create(turn))), (turn, set) -> rekey(turn, BADGE, set));
 
     private MutableKeys() {}
 
     static <K> Shape<Collection<K>> collectionOf(Shape<K> key, List<Supplier<Collection<K>>> kinds) {
-        return new SimpleShape<>(turn -> turn.pick(kinds).get(), keys -> "keys: " + keys.size(), (choice, turn, keys) -> {
-            if (turn.isReckless()) {
-                return choice.step("anything", new CollectionSteps<>(turn, key, keys, true)::take);
-            }
-            return choice.step("add", () -> turn.repeat(4, () -> turn.see(keys.add(key.create(turn)))))
-                    .see("remove", () -> keys.remove(key.create(turn)))
-                    .step("rekey", () -> rekey(turn, key, keys));
-        });
+        return new SimpleShape<>(
+                turn -> turn.pick(kinds).get(), keys -> "keys: " + keys.size(), (choice, turn, keys) -> {
+                    if (turn.isReckless()) {
+                        return choice.step("anything", new CollectionSteps<>(turn, key, keys, true)::take);
+                    }
+                    return choice.step("add", () -> turn.repeat(4, () -> turn.see(keys.add(key.create(turn)))))
+                            .see("remove", () -> keys.remove(key.create(turn)))
+                            .step("rekey", () -> rekey(turn, key, keys));
+                });
     }
 
     static <K, V> Shape<Map<K, V>> mapOf(Shape<K> key, Shape<V> values, List<Supplier<Map<K, V>>> kinds) {
@@ -103,18 +107,23 @@ final class MutableKeys {
             return choice.step("put", () -> turn.repeat(4, () -> map.put(key.create(turn), turn.value(values))))
                     .use("get", values, () -> map.get(key.create(turn)))
                     .use("remove", values, () -> map.remove(key.create(turn)))
-                    .step("rekey", () -> anyOf(turn, map.keySet()).ifPresent(moved -> {
-                        V value = map.remove(moved);
-                        key.use(turn, moved);
-                        turn.use(values, map.put(moved, value));
-                    }));
+                    .step(
+                            "rekey",
+                            () -> anyOf(turn, map.keySet()).ifPresent(moved -> {
+                                V value = map.remove(moved);
+                                key.use(turn, moved);
+                                turn.use(values, map.put(moved, value));
+                            }));
         });
     }
 
     static Shape<HashMultimap<String, Badge>> multimap() {
         Shape<Collection<Badge>> view = collectionOf(BADGE, List.of());
-        return new SimpleShape<>(turn -> HashMultimap.create(), multimap -> "multimap of " + multimap.size(),
-                (choice, turn, multimap) -> choice.step("get", () -> view.use(turn, turn.change(multimap).get(WordShape.numbered(turn.below(2))))));
+        return new SimpleShape<>(
+                turn -> HashMultimap.create(),
+                multimap -> "multimap of " + multimap.size(),
+                (choice, turn, multimap) -> choice.step(
+                        "get", () -> view.use(turn, turn.change(multimap).get(WordShape.numbered(turn.below(2))))));
     }
 
     private static <K> void rekey(Turn turn, Shape<K> key, Collection<K> keys) {
@@ -127,6 +136,9 @@ final class MutableKeys {
     }
 
     private static <K> Optional<K> anyOf(Turn turn, Collection<K> keys) {
-        return keys.stream().sorted(Comparator.comparing(String::valueOf)).skip(turn.below(3)).findFirst();
+        return keys.stream()
+                .sorted(Comparator.comparing(String::valueOf))
+                .skip(turn.below(3))
+                .findFirst();
     }
 }

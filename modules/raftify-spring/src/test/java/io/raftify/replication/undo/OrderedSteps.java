@@ -59,9 +59,13 @@ final class OrderedSteps<E> {
             for (String method : List.of("addFirst", "addLast")) {
                 choice.see(method, () -> Sequenced.COLLECTION.call(collection, method, steps.value()));
             }
-            choice.step("reversed", () -> steps.useView((Collection<E>) Sequenced.COLLECTION.call(collection, "reversed")));
+            choice.step(
+                    "reversed", () -> steps.useView((Collection<E>) Sequenced.COLLECTION.call(collection, "reversed")));
         }
-        return sequenced || collection instanceof List || collection instanceof Queue || collection instanceof NavigableSet;
+        return sequenced
+                || collection instanceof List
+                || collection instanceof Queue
+                || collection instanceof NavigableSet;
     }
 
     private void useEnd(String method, @Nullable E end) {
@@ -88,7 +92,9 @@ final class OrderedSteps<E> {
                 .step("replaceAll", () -> replaceSome(list))
                 .step("listIterator", () -> edit(list.listIterator(index(list))))
                 .step("subList", () -> steps.useView(list.subList(turn.below(2), index(list))))
-                .step("many swaps", () -> turn.repeat(200, () -> Collections.swap(list, 0, turn.below(Math.max(1, list.size())))));
+                .step(
+                        "many swaps",
+                        () -> turn.repeat(200, () -> Collections.swap(list, 0, turn.below(Math.max(1, list.size())))));
     }
 
     private void replaceSome(List<E> list) {
@@ -101,14 +107,16 @@ final class OrderedSteps<E> {
     }
 
     private void edit(ListIterator<E> iterator) {
-        turn.repeat(6, () -> new Choice(turn)
-                .use("next", element, iterator::next)
-                .use("previous", element, iterator::previous)
-                .see("nextIndex", iterator::nextIndex)
-                .step("set", () -> iterator.set(steps.value()))
-                .step("add", () -> iterator.add(steps.value()))
-                .step("remove", iterator::remove)
-                .take());
+        turn.repeat(
+                6,
+                () -> new Choice(turn)
+                        .use("next", element, iterator::next)
+                        .use("previous", element, iterator::previous)
+                        .see("nextIndex", iterator::nextIndex)
+                        .step("set", () -> iterator.set(steps.value()))
+                        .step("add", () -> iterator.add(steps.value()))
+                        .step("remove", iterator::remove)
+                        .take());
     }
 
     private void addVectorSteps(Choice choice, Vector<E> vector) {

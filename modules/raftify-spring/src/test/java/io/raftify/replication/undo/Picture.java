@@ -70,7 +70,8 @@ final class Picture {
         for (int i = 0; i < objects.size(); i++) {
             Object old = before.objects.get(i).value();
             if (objects.get(i).value() != old && !mayBeReplaced(old, replaceable)) {
-                throw new AssertionError("The rollback replaced the object at " + objects.get(i).path());
+                throw new AssertionError(
+                        "The rollback replaced the object at " + objects.get(i).path());
             }
         }
     }
@@ -78,12 +79,16 @@ final class Picture {
     private static boolean mayBeReplaced(@Nullable Object value, Predicate<Object> replaceable) {
         return value != null
                 && (replaceable.test(value)
-                        || (isImmutableHolder(value) && partsOf(value).stream().anyMatch(part -> mayBeReplaced(part.value(), replaceable))));
+                        || (isImmutableHolder(value)
+                                && partsOf(value).stream().anyMatch(part -> mayBeReplaced(part.value(), replaceable))));
     }
 
     private static boolean isImmutableHolder(Object value) {
         String name = value.getClass().getName();
-        return value instanceof Record || value instanceof Optional || name.contains("Immutable") || name.contains("Unmodifiable");
+        return value instanceof Record
+                || value instanceof Optional
+                || name.contains("Immutable")
+                || name.contains("Unmodifiable");
     }
 
     private void draw(Part part) {
@@ -104,8 +109,12 @@ final class Picture {
     }
 
     private static boolean isScalar(Object value) {
-        return value instanceof String || value instanceof Integer || value instanceof Long || value instanceof Boolean
-                || value instanceof Enum || value instanceof BigDecimal;
+        return value instanceof String
+                || value instanceof Integer
+                || value instanceof Long
+                || value instanceof Boolean
+                || value instanceof Enum
+                || value instanceof BigDecimal;
     }
 
     @SuppressWarnings("JavaUtilDate")
@@ -125,7 +134,9 @@ final class Picture {
         } else if (value instanceof Collection<?> collection) {
             return partsOfCollection("", collection);
         } else if (value.getClass().isArray()) {
-            return IntStream.range(0, Array.getLength(value)).mapToObj(i -> new Part("[" + i + "]", Array.get(value, i))).toList();
+            return IntStream.range(0, Array.getLength(value))
+                    .mapToObj(i -> new Part("[" + i + "]", Array.get(value, i)))
+                    .toList();
         }
         return fieldsOf(value);
     }
@@ -179,8 +190,12 @@ final class Picture {
     /** The replicated fields of a bean, or all fields of any other object except its caches. */
     private static List<Part> fieldsOf(Object object) {
         List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(object.getClass(), fields::add,
-                field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && !field.isAnnotationPresent(Derived.class));
+        ReflectionUtils.doWithFields(
+                object.getClass(),
+                fields::add,
+                field -> !Modifier.isStatic(field.getModifiers())
+                        && !field.isSynthetic()
+                        && !field.isAnnotationPresent(Derived.class));
         boolean bean = fields.stream().anyMatch(field -> field.isAnnotationPresent(ReplicatedState.class));
         fields.forEach(ReflectionUtils::makeAccessible);
         return fields.stream()

@@ -67,17 +67,22 @@ class SavingRulesTests {
 
     static final class Link {
         int value;
+
         @Nullable Link next;
     }
 
     static final class Cached {
         final List<Account> accounts = new ArrayList<>(List.of(new Account(1)));
-        @Derived @Nullable Account first;
+
+        @Derived
+        @Nullable Account first;
     }
 
     static final class Counted {
         int count;
-        @Derived int doubled;
+
+        @Derived
+        int doubled;
     }
 
     static final class Limited extends LinkedHashMap<String, String> {
@@ -92,7 +97,8 @@ class SavingRulesTests {
     }
 
     static final class Holder<T> {
-        @ReplicatedState T value;
+        @ReplicatedState
+        T value;
 
         Holder(T value) {
             this.value = value;
@@ -100,15 +106,25 @@ class SavingRulesTests {
     }
 
     static final class Documents {
-        @ReplicatedState JsonNode shared = JsonMapper.shared().createObjectNode();
-        @ReplicatedState JsonNode untouched = JsonMapper.shared().createObjectNode();
-        @ReplicatedState final List<Parcel<JsonNode>> parcels = new ArrayList<>();
-        @ReplicatedState final Map<String, JsonNode> byName = new HashMap<>();
+        @ReplicatedState
+        JsonNode shared = JsonMapper.shared().createObjectNode();
+
+        @ReplicatedState
+        JsonNode untouched = JsonMapper.shared().createObjectNode();
+
+        @ReplicatedState
+        final List<Parcel<JsonNode>> parcels = new ArrayList<>();
+
+        @ReplicatedState
+        final Map<String, JsonNode> byName = new HashMap<>();
     }
 
     static final class League {
-        @ReplicatedState final Map<Badge, Integer> scores = new LinkedHashMap<>();
-        @ReplicatedState final Set<Badge> ranking = new TreeSet<>(Comparator.comparing(this::scoreOf));
+        @ReplicatedState
+        final Map<Badge, Integer> scores = new LinkedHashMap<>();
+
+        @ReplicatedState
+        final Set<Badge> ranking = new TreeSet<>(Comparator.comparing(this::scoreOf));
 
         private int scoreOf(Badge badge) {
             return Objects.requireNonNull(scores.get(badge));
@@ -116,8 +132,11 @@ class SavingRulesTests {
     }
 
     static final class Awards {
-        @ReplicatedState Badge badge = new Badge(1);
-        @ReplicatedState HashMultimap<String, Badge> byOwner = HashMultimap.create();
+        @ReplicatedState
+        Badge badge = new Badge(1);
+
+        @ReplicatedState
+        HashMultimap<String, Badge> byOwner = HashMultimap.create();
     }
 
     private static <T> Logged<Holder<T>> holding(T value) {
@@ -145,9 +164,13 @@ class SavingRulesTests {
         JsonNode shared = logged.bean.shared;
         JsonNode untouched = logged.bean.untouched;
 
-        logged.assertRollsBack(documents -> ((ObjectNode) documents.shared).put("paid", true), JsonNode.class::isInstance);
+        logged.assertRollsBack(
+                documents -> ((ObjectNode) documents.shared).put("paid", true), JsonNode.class::isInstance);
 
-        assertThat(logged.bean.shared).isNotSameAs(shared).isSameAs(logged.bean.byName.get("shared")).isSameAs(logged.bean.parcels.get(0).content());
+        assertThat(logged.bean.shared)
+                .isNotSameAs(shared)
+                .isSameAs(logged.bean.byName.get("shared"))
+                .isSameAs(logged.bean.parcels.get(0).content());
         assertThat(logged.bean.untouched).isSameAs(untouched);
     }
 
@@ -170,7 +193,8 @@ class SavingRulesTests {
     void savingCallsNoCodeOfTheApplication() {
         AtomicInteger calls = new AtomicInteger();
         List<Watched> keys = List.of(new Watched(calls));
-        Logged<Holder<Parcel<List<Set<Watched>>>>> logged = holding(new Parcel<>(1, List.of(new HashSet<>(keys), new LinkedHashSet<>(keys), new TreeSet<>(keys))));
+        Logged<Holder<Parcel<List<Set<Watched>>>>> logged =
+                holding(new Parcel<>(1, List.of(new HashSet<>(keys), new LinkedHashSet<>(keys), new TreeSet<>(keys))));
         calls.set(0);
 
         logged.commit(holder -> keys.get(0).version = 0);
@@ -195,10 +219,12 @@ class SavingRulesTests {
 
     @Test
     void aSortedCollectionIsRestoredAfterTheFieldsAndHashesThatItsComparatorReads() {
-        Logged<League> logged = new Logged<>(new League(), league -> IntStream.range(0, 4).mapToObj(Badge::new).forEach(badge -> {
-            league.scores.put(badge, badge.number);
-            league.ranking.add(badge);
-        }));
+        Logged<League> logged = new Logged<>(
+                new League(),
+                league -> IntStream.range(0, 4).mapToObj(Badge::new).forEach(badge -> {
+                    league.scores.put(badge, badge.number);
+                    league.ranking.add(badge);
+                }));
 
         logged.assertRollsBack(league -> {
             Badge second = List.copyOf(league.ranking).get(1);
@@ -226,11 +252,13 @@ class SavingRulesTests {
     void aConvertedValueIsReplacedIfAnEntityInItHasChanged() {
         Logged<Awards> logged = new Logged<>(new Awards(), awards -> awards.byOwner.put("ann", awards.badge));
 
-        logged.assertRollsBack(awards -> {
-            awards.byOwner.remove("ann", awards.badge);
-            awards.badge.number = 2;
-            awards.byOwner.put("ann", awards.badge);
-        }, Multimap.class::isInstance);
+        logged.assertRollsBack(
+                awards -> {
+                    awards.byOwner.remove("ann", awards.badge);
+                    awards.badge.number = 2;
+                    awards.byOwner.put("ann", awards.badge);
+                },
+                Multimap.class::isInstance);
 
         assertThat(logged.bean.byOwner.containsEntry("ann", logged.bean.badge)).isTrue();
     }

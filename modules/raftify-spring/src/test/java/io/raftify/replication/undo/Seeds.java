@@ -25,9 +25,12 @@ final class Seeds {
             if (failure != null) {
                 System.out.println("Seed " + seed + " failed:");
                 failure.printStackTrace(System.out);
-                failures.add("seed " + seed + ": " + failure.toString().lines().findFirst().orElseThrow());
+                failures.add("seed " + seed + ": "
+                        + failure.toString().lines().findFirst().orElseThrow());
             }
         }
-        assertThat(failures.stream().limit(8)).as("the first of %d failed seeds, whose steps are in the output", failures.size()).isEmpty();
+        assertThat(failures.stream().limit(8))
+                .as("the first of %d failed seeds, whose steps are in the output", failures.size())
+                .isEmpty();
     }
 }

@@ -56,7 +56,10 @@ final class Shapes {
     }
 
     static final Shape<String> WORD = new WordShape();
-    static final Shape<DayOfWeek> DAY = new SimpleShape<>(turn -> DayOfWeek.of(1 + turn.below(4)), DayOfWeek::name, (choice, turn, day) -> choice.see("name", day::name));
+    static final Shape<DayOfWeek> DAY = new SimpleShape<>(
+            turn -> DayOfWeek.of(1 + turn.below(4)),
+            DayOfWeek::name,
+            (choice, turn, day) -> choice.see("name", day::name));
 
     static final Shape<Collection<String>> WORDS = collectionOf(WORD);
     static final Shape<List<String>> WORD_LIST = listOf(WORD);
@@ -81,11 +84,13 @@ final class Shapes {
     static final Shape<Node[]> NODE_ARRAY = arrayOf(Node.SHAPE, Node[]::new);
 
     @SuppressWarnings("unchecked")
-    static final Shape<Collection<Account>[]> GROUP_ARRAY = arrayOf(ACCOUNTS, size -> (Collection<Account>[]) new Collection<?>[size]);
+    static final Shape<Collection<Account>[]> GROUP_ARRAY =
+            arrayOf(ACCOUNTS, size -> (Collection<Account>[]) new Collection<?>[size]);
 
     static final Shape<Collection<long[]>> NUMBERS = collectionOf(HolderShapes.numbers());
     static final Shape<Map<String, AtomicLong>> COUNTERS = mapOf(WORD, HolderShapes.counter());
-    static final Shape<Map<DayOfWeek, Collection<Account>>> BY_DAY = mapOf(DAY, ACCOUNTS, () -> new EnumMap<>(DayOfWeek.class));
+    static final Shape<Map<DayOfWeek, Collection<Account>>> BY_DAY =
+            mapOf(DAY, ACCOUNTS, () -> new EnumMap<>(DayOfWeek.class));
 
     static final Shape<Date> DATE = ConvertedShapes.date();
     static final Shape<BitSet> BITS = ConvertedShapes.bits();
@@ -93,31 +98,43 @@ final class Shapes {
     static final Shape<Collection<Date>> DATES = collectionOf(DATE);
     static final Shape<Date[]> DATE_ARRAY = arrayOf(DATE, Date[]::new);
     static final Shape<Map<String, JsonNode>> DOCUMENTS = mapOf(WORD, JSON);
-    static final Shape<Collection<Parcel<Optional<JsonNode>>>> WRAPPED_DOCUMENTS = collectionOf(parcelOf(optionalOf(JSON)));
+    static final Shape<Collection<Parcel<Optional<JsonNode>>>> WRAPPED_DOCUMENTS =
+            collectionOf(parcelOf(optionalOf(JSON)));
     static final Shape<Map<String, Parcel<List<BitSet>>>> WRAPPED_BITS = mapOf(WORD, parcelOf(listOf(BITS)));
     static final Shape<AtomicReference<BitSet>> BITS_REFERENCE = referenceOf(BITS);
     static final Shape<HashMultimap<String, String>> WORD_MULTIMAP = multimapOf(WORD, HashMultimap::create);
-    static final Shape<HashMultimap<String, Account>> ACCOUNT_MULTIMAP = multimapOf(Account.SHAPE, HashMultimap::create);
-    static final Shape<ArrayListMultimap<String, Account>> LIST_MULTIMAP = multimapOf(Account.SHAPE, ArrayListMultimap::create);
+    static final Shape<HashMultimap<String, Account>> ACCOUNT_MULTIMAP =
+            multimapOf(Account.SHAPE, HashMultimap::create);
+    static final Shape<ArrayListMultimap<String, Account>> LIST_MULTIMAP =
+            multimapOf(Account.SHAPE, ArrayListMultimap::create);
     static final Shape<ArrayListMultimap<String, Date>> DATE_MULTIMAP = multimapOf(DATE, ArrayListMultimap::create);
     static final Shape<Map<String, ArrayListMultimap<String, Account>>> MULTIMAPS = mapOf(WORD, LIST_MULTIMAP);
     static final Shape<HashMultimap<String, Badge>> BADGE_MULTIMAP = MutableKeys.multimap();
 
-    static final Shape<Map<String, Account>> CASE_INSENSITIVE = mapOf(WORD, Account.SHAPE, () -> new LinkedCaseInsensitiveMap<>(Locale.ROOT));
-    static final Shape<Map<String, Date>> CASE_INSENSITIVE_DATES = mapOf(WORD, DATE, () -> new LinkedCaseInsensitiveMap<>(Locale.ROOT));
-    static final Shape<Collection<Box<Map<String, Account>>>> NESTED_CASE_INSENSITIVE = collectionOf(boxOf(CASE_INSENSITIVE));
+    static final Shape<Map<String, Account>> CASE_INSENSITIVE =
+            mapOf(WORD, Account.SHAPE, () -> new LinkedCaseInsensitiveMap<>(Locale.ROOT));
+    static final Shape<Map<String, Date>> CASE_INSENSITIVE_DATES =
+            mapOf(WORD, DATE, () -> new LinkedCaseInsensitiveMap<>(Locale.ROOT));
+    static final Shape<Collection<Box<Map<String, Account>>>> NESTED_CASE_INSENSITIVE =
+            collectionOf(boxOf(CASE_INSENSITIVE));
     static final Shape<Map<String, List<Account>>> MULTI_VALUE = mapOf(WORD, ACCOUNT_LIST, LinkedMultiValueMap::new);
     static final Shape<Map<String, Account>> EVICTING = mapOf(WORD, Account.SHAPE, EvictingMap::new);
-    static final Shape<Map<String, Account>> ACCESS_ORDER = mapOf(WORD, Account.SHAPE, () -> new LinkedHashMap<>(16, 0.75f, true));
+    static final Shape<Map<String, Account>> ACCESS_ORDER =
+            mapOf(WORD, Account.SHAPE, () -> new LinkedHashMap<>(16, 0.75f, true));
     static final Shape<Box<Map<String, Account>>> NESTED_ACCESS_ORDER = boxOf(ACCESS_ORDER);
 
-    static final Shape<Collection<Badge>> BADGES = MutableKeys.collectionOf(MutableKeys.BADGE,
+    static final Shape<Collection<Badge>> BADGES = MutableKeys.collectionOf(
+            MutableKeys.BADGE,
             List.of(HashSet::new, LinkedHashSet::new, TreeSet::new, ConcurrentSkipListSet::new, PriorityQueue::new));
     static final Shape<Map<String, Collection<Badge>>> NESTED_BADGES = mapOf(WORD, BADGES);
-    static final Shape<Map<Badge, Account>> BY_BADGE = MutableKeys.mapOf(MutableKeys.BADGE, Account.SHAPE,
+    static final Shape<Map<Badge, Account>> BY_BADGE = MutableKeys.mapOf(
+            MutableKeys.BADGE,
+            Account.SHAPE,
             List.of(HashMap::new, LinkedHashMap::new, TreeMap::new, ConcurrentHashMap::new));
-    static final Shape<Map<List<Badge>, Date>> BY_LIST = MutableKeys.mapOf(MutableKeys.BADGE_LIST, DATE, List.of(HashMap::new, LinkedHashMap::new));
-    static final Shape<Collection<Set<Badge>>> SETS = MutableKeys.collectionOf(MutableKeys.BADGE_SET, List.of(HashSet::new, LinkedHashSet::new));
+    static final Shape<Map<List<Badge>, Date>> BY_LIST =
+            MutableKeys.mapOf(MutableKeys.BADGE_LIST, DATE, List.of(HashMap::new, LinkedHashMap::new));
+    static final Shape<Collection<Set<Badge>>> SETS =
+            MutableKeys.collectionOf(MutableKeys.BADGE_SET, List.of(HashSet::new, LinkedHashSet::new));
 
     private Shapes() {}
 }

@@ -32,7 +32,8 @@ class StackOverflowTests {
     }
 
     private static void onSmallStack(int worlds) throws Exception {
-        FutureTask<Boolean> check = new FutureTask<>(() -> Seeds.check(worlds, StackOverflowTests::overflowAtEachDepth), true);
+        FutureTask<Boolean> check =
+                new FutureTask<>(() -> Seeds.check(worlds, StackOverflowTests::overflowAtEachDepth), true);
         new Thread(null, check, "overflow", STACK_BYTES).start();
         assertThat(check.get(10, TimeUnit.MINUTES)).isTrue();
     }
@@ -45,7 +46,8 @@ class StackOverflowTests {
 
         // An overflow in a static initializer would break that class for all later tests, so the first run has room.
         Turn first = command.newTurn();
-        logged.assertRollsBack(world -> command.run(world, first), value -> ConvertedShapes.isReplaceable(first, value));
+        logged.assertRollsBack(
+                world -> command.run(world, first), value -> ConvertedShapes.isReplaceable(first, value));
 
         AtomicBoolean completed = new AtomicBoolean();
         int room = 0;
@@ -53,9 +55,11 @@ class StackOverflowTests {
             Turn turn = command.newTurn();
             Dive dive = new Dive(room, () -> command.run(logged.bean, turn));
             try {
-                logged.assertRollsBack(world -> completed.set(dive.completes()), value -> ConvertedShapes.isReplaceable(turn, value));
+                logged.assertRollsBack(
+                        world -> completed.set(dive.completes()), value -> ConvertedShapes.isReplaceable(turn, value));
             } catch (AssertionError failure) {
-                throw new AssertionError("with room for " + room + " calls: " + failure.getMessage() + "\n" + turn, failure);
+                throw new AssertionError(
+                        "with room for " + room + " calls: " + failure.getMessage() + "\n" + turn, failure);
             }
         }
         assertThat(room).as("runs that overflowed").isGreaterThan(1);

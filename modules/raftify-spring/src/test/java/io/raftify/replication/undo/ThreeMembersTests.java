@@ -74,19 +74,28 @@ class ThreeMembersTests {
 
     private static void check(int worlds) {
         Class<ReplicatedWorld> type = ReplicatedWorld.class;
-        Member.run(type, leader -> Member.run(type, restoring -> Member.run(type, queried -> {
-            // A start takes seconds, so each world begins with a restore of the initial state instead.
-            byte[] initial = leader.node().writeSnapshot();
-            Seeds.check(worlds, seed -> {
-                for (Member<ReplicatedWorld> member : List.of(leader, restoring, queried)) {
-                    member.node().restore(initial);
-                }
-                compare(seed, leader, restoring, queried);
-            });
-        })));
+        Member.run(
+                type,
+                leader -> Member.run(
+                        type,
+                        restoring -> Member.run(type, queried -> {
+                            // A start takes seconds, so each world begins with a restore of the initial state instead.
+                            byte[] initial = leader.node().writeSnapshot();
+                            Seeds.check(worlds, seed -> {
+                                for (Member<ReplicatedWorld> member : List.of(leader, restoring, queried)) {
+                                    member.node().restore(initial);
+                                }
+                                compare(seed, leader, restoring, queried);
+                            });
+                        })));
     }
 
-    private static void compare(long seed, Member<ReplicatedWorld> leader, Member<ReplicatedWorld> restoring, Member<ReplicatedWorld> queried) throws IOException {
+    private static void compare(
+            long seed,
+            Member<ReplicatedWorld> leader,
+            Member<ReplicatedWorld> restoring,
+            Member<ReplicatedWorld> queried)
+            throws IOException {
         PlainWorld plain = new PlainWorld();
         Random random = new Random(seed);
         for (GeneratedCommand command : GeneratedCommand.history(seed, Turn.Mode.WITH_SNAPSHOTS)) {
@@ -96,10 +105,16 @@ class ThreeMembersTests {
                 propose(leader.bean(), command, trace);
                 List<CommittedCommand> log = leader.node().committed();
                 for (CommittedCommand entry : log.subList(first, log.size())) {
-                    assertThat(restoring.node().arrives(entry).join()).as("the outcome").isEqualTo(queried.node().arrives(entry).join());
+                    assertThat(restoring.node().arrives(entry).join())
+                            .as("the outcome")
+                            .isEqualTo(queried.node().arrives(entry).join());
                 }
                 if (random.nextInt(3) == 0) {
-                    restoring.node().restore((random.nextBoolean() ? leader : queried).node().writeSnapshot());
+                    restoring
+                            .node()
+                            .restore((random.nextBoolean() ? leader : queried)
+                                    .node()
+                                    .writeSnapshot());
                 }
                 long unused = queried.bean().ask();
 
@@ -108,7 +123,10 @@ class ThreeMembersTests {
                     assertThat(member.digests()).isEqualTo(leader.digests());
                 }
             } catch (AssertionError | RuntimeException failure) {
-                throw new AssertionError("command " + command.number() + ", " + command.fate() + ": " + failure.getMessage() + "\n" + String.join("\n", trace), failure);
+                throw new AssertionError(
+                        "command " + command.number() + ", " + command.fate() + ": " + failure.getMessage() + "\n"
+                                + String.join("\n", trace),
+                        failure);
             }
         }
     }

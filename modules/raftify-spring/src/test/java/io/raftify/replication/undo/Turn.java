@@ -149,7 +149,9 @@ final class Turn {
 
     void seeFailure(RuntimeException failure) {
         // The JIT compiler can replace an exception of the JVM by one without a message and a stack trace.
-        boolean implicit = failure instanceof NullPointerException || failure instanceof ArrayIndexOutOfBoundsException || failure instanceof ClassCastException;
+        boolean implicit = failure instanceof NullPointerException
+                || failure instanceof ArrayIndexOutOfBoundsException
+                || failure instanceof ClassCastException;
         boolean unknown = implicit && (needsSnapshots() || failure.getStackTrace().length == 0);
         see("threw " + failure.getClass().getSimpleName() + ": " + (unknown ? Lines.UNKNOWN : failure.getMessage()));
     }

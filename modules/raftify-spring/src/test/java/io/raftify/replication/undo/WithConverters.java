@@ -26,8 +26,10 @@ final class WithConverters implements InvocationInterceptor {
     private static final ClassLoader LOADER = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader());
 
     private static URL[] classPath() {
-        Stream<URL> entries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).map(WithConverters::urlOf);
-        return Stream.concat(entries, Stream.of(WithConverters.class.getResource("/undo/"))).toArray(URL[]::new);
+        Stream<URL> entries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(WithConverters::urlOf);
+        return Stream.concat(entries, Stream.of(WithConverters.class.getResource("/undo/")))
+                .toArray(URL[]::new);
     }
 
     private static URL urlOf(String entry) {
@@ -39,7 +41,9 @@ final class WithConverters implements InvocationInterceptor {
     }
 
     @Override
-    public void interceptTestMethod(Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context) throws Throwable {
+    public void interceptTestMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
         invocation.skip();
         Thread thread = Thread.currentThread();
         ClassLoader former = thread.getContextClassLoader();

@@ -57,78 +57,202 @@ import tools.jackson.databind.JsonNode;
 class World {
 
     // Each collection that has a facade.
-    @ReplicatedState final List<Node> arrayList = new ArrayList<>();
-    @ReplicatedState final LinkedList<Account> linkedList = new LinkedList<>();
-    @ReplicatedState final Vector<Account> vector = new Vector<>();
-    @ReplicatedState final Stack<String> stack = new Stack<>();
-    @ReplicatedState final List<Account> copyOnWriteList = new CopyOnWriteArrayList<>();
-    @ReplicatedState final Deque<Node> arrayDeque = new ArrayDeque<>();
-    @ReplicatedState final Queue<Account> concurrentQueue = new ConcurrentLinkedQueue<>();
-    @ReplicatedState final Deque<String> concurrentDeque = new ConcurrentLinkedDeque<>();
-    @ReplicatedState final Queue<Account> priorityQueue = new PriorityQueue<>();
-    @ReplicatedState final Set<String> hashSet = new HashSet<>();
-    @ReplicatedState final Set<String> linkedSet = new LinkedHashSet<>();
-    @ReplicatedState final Set<Account> linkedAccounts = new LinkedHashSet<>();
-    @ReplicatedState final NavigableSet<Account> treeSet = new TreeSet<>();
-    @ReplicatedState final Set<Node> concurrentSet = ConcurrentHashMap.newKeySet();
-    @ReplicatedState final NavigableSet<String> skipListSet = new ConcurrentSkipListSet<>();
-    @ReplicatedState final Map<String, Node> hashMap = new HashMap<>();
-    @ReplicatedState final Map<String, Account> linkedMap = new LinkedHashMap<>();
-    @ReplicatedState final Map<String, String> linkedWords = new LinkedHashMap<>();
-    @ReplicatedState final NavigableMap<String, Account> treeMap = new TreeMap<>();
-    @ReplicatedState final ConcurrentHashMap<String, Account> concurrentMap = new ConcurrentHashMap<>();
-    @ReplicatedState final Map<Node, Account> skipListMap = new ConcurrentSkipListMap<>();
-    @ReplicatedState final List<Account> synchronizedList = Collections.synchronizedList(new ArrayList<>());
-    @ReplicatedState final Map<String, Account> synchronizedMap = Collections.synchronizedMap(new LinkedHashMap<>());
+    @ReplicatedState
+    final List<Node> arrayList = new ArrayList<>();
+
+    @ReplicatedState
+    final LinkedList<Account> linkedList = new LinkedList<>();
+
+    @ReplicatedState
+    final Vector<Account> vector = new Vector<>();
+
+    @ReplicatedState
+    final Stack<String> stack = new Stack<>();
+
+    @ReplicatedState
+    final List<Account> copyOnWriteList = new CopyOnWriteArrayList<>();
+
+    @ReplicatedState
+    final Deque<Node> arrayDeque = new ArrayDeque<>();
+
+    @ReplicatedState
+    final Queue<Account> concurrentQueue = new ConcurrentLinkedQueue<>();
+
+    @ReplicatedState
+    final Deque<String> concurrentDeque = new ConcurrentLinkedDeque<>();
+
+    @ReplicatedState
+    final Queue<Account> priorityQueue = new PriorityQueue<>();
+
+    @ReplicatedState
+    final Set<String> hashSet = new HashSet<>();
+
+    @ReplicatedState
+    final Set<String> linkedSet = new LinkedHashSet<>();
+
+    @ReplicatedState
+    final Set<Account> linkedAccounts = new LinkedHashSet<>();
+
+    @ReplicatedState
+    final NavigableSet<Account> treeSet = new TreeSet<>();
+
+    @ReplicatedState
+    final Set<Node> concurrentSet = ConcurrentHashMap.newKeySet();
+
+    @ReplicatedState
+    final NavigableSet<String> skipListSet = new ConcurrentSkipListSet<>();
+
+    @ReplicatedState
+    final Map<String, Node> hashMap = new HashMap<>();
+
+    @ReplicatedState
+    final Map<String, Account> linkedMap = new LinkedHashMap<>();
+
+    @ReplicatedState
+    final Map<String, String> linkedWords = new LinkedHashMap<>();
+
+    @ReplicatedState
+    final NavigableMap<String, Account> treeMap = new TreeMap<>();
+
+    @ReplicatedState
+    final ConcurrentHashMap<String, Account> concurrentMap = new ConcurrentHashMap<>();
+
+    @ReplicatedState
+    final Map<Node, Account> skipListMap = new ConcurrentSkipListMap<>();
+
+    @ReplicatedState
+    final List<Account> synchronizedList = Collections.synchronizedList(new ArrayList<>());
+
+    @ReplicatedState
+    final Map<String, Account> synchronizedMap = Collections.synchronizedMap(new LinkedHashMap<>());
 
     // Nested collections and holders.
-    @ReplicatedState Node root = new Node(-1);
-    @ReplicatedState Collection<Account> assignable = new ArrayList<>();
-    @ReplicatedState final List<Collection<String>> nestedWords = new ArrayList<>();
-    @ReplicatedState final Map<String, Collection<Account>> groups = new TreeMap<>();
-    @ReplicatedState final Map<String, Map<String, String>> nestedMaps = new HashMap<>();
-    @ReplicatedState final Map<String, Map<String, Collection<Account>>> nestedGroups = new LinkedHashMap<>();
-    @ReplicatedState final List<Note> notes = new ArrayList<>();
-    @ReplicatedState final Map<String, Parcel<Collection<Account>>> parcels = new LinkedHashMap<>();
-    @ReplicatedState Optional<Collection<Account>> optional = Optional.empty();
-    @ReplicatedState final AtomicReference<Collection<Account>> reference = new AtomicReference<>();
-    @ReplicatedState Node @Nullable [] nodeArray;
-    @ReplicatedState Collection<Account> @Nullable [] groupArray;
-    @ReplicatedState final List<long[]> numbers = new ArrayList<>();
-    @ReplicatedState final Map<String, AtomicLong> counters = new ConcurrentHashMap<>();
-    @ReplicatedState final Map<DayOfWeek, Collection<Account>> byDay = new EnumMap<>(DayOfWeek.class);
+    @ReplicatedState
+    Node root = new Node(-1);
+
+    @ReplicatedState
+    Collection<Account> assignable = new ArrayList<>();
+
+    @ReplicatedState
+    final List<Collection<String>> nestedWords = new ArrayList<>();
+
+    @ReplicatedState
+    final Map<String, Collection<Account>> groups = new TreeMap<>();
+
+    @ReplicatedState
+    final Map<String, Map<String, String>> nestedMaps = new HashMap<>();
+
+    @ReplicatedState
+    final Map<String, Map<String, Collection<Account>>> nestedGroups = new LinkedHashMap<>();
+
+    @ReplicatedState
+    final List<Note> notes = new ArrayList<>();
+
+    @ReplicatedState
+    final Map<String, Parcel<Collection<Account>>> parcels = new LinkedHashMap<>();
+
+    @ReplicatedState
+    Optional<Collection<Account>> optional = Optional.empty();
+
+    @ReplicatedState
+    final AtomicReference<Collection<Account>> reference = new AtomicReference<>();
+
+    @ReplicatedState
+    Node @Nullable [] nodeArray;
+
+    @ReplicatedState
+    Collection<Account> @Nullable [] groupArray;
+
+    @ReplicatedState
+    final List<long[]> numbers = new ArrayList<>();
+
+    @ReplicatedState
+    final Map<String, AtomicLong> counters = new ConcurrentHashMap<>();
+
+    @ReplicatedState
+    final Map<DayOfWeek, Collection<Account>> byDay = new EnumMap<>(DayOfWeek.class);
 
     // Converted values.
-    @ReplicatedState BitSet bits = new BitSet();
-    @ReplicatedState final Deque<Date> dates = new ArrayDeque<>();
-    @ReplicatedState Date @Nullable [] dateArray;
-    @ReplicatedState final Map<String, JsonNode> documents = new LinkedHashMap<>();
-    @ReplicatedState final List<Parcel<Optional<JsonNode>>> wrappedDocuments = new ArrayList<>();
-    @ReplicatedState final Map<String, Parcel<List<BitSet>>> wrappedBits = new HashMap<>();
-    @ReplicatedState final AtomicReference<BitSet> bitsReference = new AtomicReference<>();
-    @ReplicatedState HashMultimap<String, String> wordMultimap = HashMultimap.create();
-    @ReplicatedState HashMultimap<String, Account> accountMultimap = HashMultimap.create();
-    @ReplicatedState ArrayListMultimap<String, Date> dateMultimap = ArrayListMultimap.create();
-    @ReplicatedState HashMultimap<String, Badge> badgeMultimap = HashMultimap.create();
-    @ReplicatedState final Map<String, ArrayListMultimap<String, Account>> multimaps = new TreeMap<>();
+    @ReplicatedState
+    BitSet bits = new BitSet();
+
+    @ReplicatedState
+    final Deque<Date> dates = new ArrayDeque<>();
+
+    @ReplicatedState
+    Date @Nullable [] dateArray;
+
+    @ReplicatedState
+    final Map<String, JsonNode> documents = new LinkedHashMap<>();
+
+    @ReplicatedState
+    final List<Parcel<Optional<JsonNode>>> wrappedDocuments = new ArrayList<>();
+
+    @ReplicatedState
+    final Map<String, Parcel<List<BitSet>>> wrappedBits = new HashMap<>();
+
+    @ReplicatedState
+    final AtomicReference<BitSet> bitsReference = new AtomicReference<>();
+
+    @ReplicatedState
+    HashMultimap<String, String> wordMultimap = HashMultimap.create();
+
+    @ReplicatedState
+    HashMultimap<String, Account> accountMultimap = HashMultimap.create();
+
+    @ReplicatedState
+    ArrayListMultimap<String, Date> dateMultimap = ArrayListMultimap.create();
+
+    @ReplicatedState
+    HashMultimap<String, Badge> badgeMultimap = HashMultimap.create();
+
+    @ReplicatedState
+    final Map<String, ArrayListMultimap<String, Account>> multimaps = new TreeMap<>();
 
     // The collections of libraries, and maps that change by themselves.
-    @ReplicatedState final Map<String, Account> caseInsensitive = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
-    @ReplicatedState final Map<String, Date> caseInsensitiveDates = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
-    @ReplicatedState final List<Box<Map<String, Account>>> nestedCaseInsensitive = new ArrayList<>();
-    @ReplicatedState final Map<String, List<Account>> multiValue = new LinkedMultiValueMap<>();
-    @ReplicatedState final Map<String, Account> evicting = new Shapes.EvictingMap<>();
-    @ReplicatedState Box<Map<String, Account>> nestedAccessOrder = new Box<>();
+    @ReplicatedState
+    final Map<String, Account> caseInsensitive = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+
+    @ReplicatedState
+    final Map<String, Date> caseInsensitiveDates = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+
+    @ReplicatedState
+    final List<Box<Map<String, Account>>> nestedCaseInsensitive = new ArrayList<>();
+
+    @ReplicatedState
+    final Map<String, List<Account>> multiValue = new LinkedMultiValueMap<>();
+
+    @ReplicatedState
+    final Map<String, Account> evicting = new Shapes.EvictingMap<>();
+
+    @ReplicatedState
+    Box<Map<String, Account>> nestedAccessOrder = new Box<>();
 
     // Keys that change.
-    @ReplicatedState final Set<Badge> linkedBadges = new LinkedHashSet<>();
-    @ReplicatedState final Set<Badge> sortedBadges = new TreeSet<>();
-    @ReplicatedState final Map<String, Collection<Badge>> nestedBadges = new LinkedHashMap<>();
-    @ReplicatedState Map<Badge, Account> byBadge = new LinkedHashMap<>();
-    @ReplicatedState Map<List<Badge>, Date> byList = new HashMap<>();
-    @ReplicatedState Collection<Set<Badge>> sets = new HashSet<>();
-    @ReplicatedState final Map<String, Integer> scores = new HashMap<>();
-    @ReplicatedState final NavigableSet<String> ranking = new TreeSet<>(Comparator.comparing(this::scoreOf).thenComparing(Comparator.naturalOrder()));
+    @ReplicatedState
+    final Set<Badge> linkedBadges = new LinkedHashSet<>();
+
+    @ReplicatedState
+    final Set<Badge> sortedBadges = new TreeSet<>();
+
+    @ReplicatedState
+    final Map<String, Collection<Badge>> nestedBadges = new LinkedHashMap<>();
+
+    @ReplicatedState
+    Map<Badge, Account> byBadge = new LinkedHashMap<>();
+
+    @ReplicatedState
+    Map<List<Badge>, Date> byList = new HashMap<>();
+
+    @ReplicatedState
+    Collection<Set<Badge>> sets = new HashSet<>();
+
+    @ReplicatedState
+    final Map<String, Integer> scores = new HashMap<>();
+
+    @ReplicatedState
+    final NavigableSet<String> ranking =
+            new TreeSet<>(Comparator.comparing(this::scoreOf).thenComparing(Comparator.naturalOrder()));
 
     // Views that are kept between commands.
     Set<String> keptKeys = Set.of();
@@ -150,9 +274,21 @@ class World {
 
     /** Fills caches, and changes no state. */
     long query() {
-        Stream<Account> accounts = Stream.of(linkedList, treeSet, assignable, linkedMap.values(), caseInsensitive.values(), accountMultimap.values())
+        Stream<Account> accounts = Stream.of(
+                        linkedList,
+                        treeSet,
+                        assignable,
+                        linkedMap.values(),
+                        caseInsensitive.values(),
+                        accountMultimap.values())
                 .flatMap(Collection::stream);
-        long views = caseInsensitive.keySet().size() + caseInsensitive.entrySet().size() + multiValue.values().size() + (long) evicting.values().size();
-        return views + accounts.mapToLong(account -> account.total() + account.largest().stream().count()).sum();
+        long views = caseInsensitive.keySet().size()
+                + caseInsensitive.entrySet().size()
+                + multiValue.values().size()
+                + (long) evicting.values().size();
+        return views
+                + accounts.mapToLong(account ->
+                                account.total() + account.largest().stream().count())
+                        .sum();
     }
 }

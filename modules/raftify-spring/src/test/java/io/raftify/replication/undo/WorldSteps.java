@@ -80,9 +80,21 @@ final class WorldSteps {
                 .use("wrappedDocuments", Shapes.WRAPPED_DOCUMENTS, () -> world.wrappedDocuments)
                 .use("wrappedBits", Shapes.WRAPPED_BITS, () -> world.wrappedBits)
                 .use("bitsReference", Shapes.BITS_REFERENCE, () -> world.bitsReference)
-                .variable("wordMultimap", Shapes.WORD_MULTIMAP, () -> world.wordMultimap, value -> world.wordMultimap = value)
-                .variable("accountMultimap", Shapes.ACCOUNT_MULTIMAP, () -> world.accountMultimap, value -> world.accountMultimap = value)
-                .variable("dateMultimap", Shapes.DATE_MULTIMAP, () -> world.dateMultimap, value -> world.dateMultimap = value)
+                .variable(
+                        "wordMultimap",
+                        Shapes.WORD_MULTIMAP,
+                        () -> world.wordMultimap,
+                        value -> world.wordMultimap = value)
+                .variable(
+                        "accountMultimap",
+                        Shapes.ACCOUNT_MULTIMAP,
+                        () -> world.accountMultimap,
+                        value -> world.accountMultimap = value)
+                .variable(
+                        "dateMultimap",
+                        Shapes.DATE_MULTIMAP,
+                        () -> world.dateMultimap,
+                        value -> world.dateMultimap = value)
                 .use("badgeMultimap", Shapes.BADGE_MULTIMAP, () -> world.badgeMultimap)
                 .use("multimaps", Shapes.MULTIMAPS, () -> world.multimaps);
     }
