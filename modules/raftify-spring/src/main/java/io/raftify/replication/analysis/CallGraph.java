@@ -86,6 +86,7 @@ public final class CallGraph {
     /** Whether a library method that may lead anywhere is an error. */
     private final boolean strict;
 
+    private final Set<Class<?>> literals = new LinkedHashSet<>();
     private final Set<Class<?>> held = new HashSet<>();
     private final Set<Class<?>> instantiated = new HashSet<>();
 
@@ -113,14 +114,14 @@ public final class CallGraph {
     }
 
     /**
-     * Like the other constructor, and assumes that further libraries reach the application only through their arguments.
+     * Like the other constructor, without reading the code of further libraries.
      *
-     * @param untrustedMethods the names of the methods for which that does not hold
+     * @param confined whether a method of those libraries can reach the application only through its receiver and arguments
      */
-    public CallGraph(ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> trusted, Pattern untrustedMethods) {
-        this(files, listener, trusted.or(LibraryCode::isUnread), CallGraph::fail, true);
-        this.isConfined = (type, method) -> LibraryCode.isConfined(type, method)
-                || (trusted.test(type) && !untrustedMethods.matcher(method).matches());
+    public CallGraph(
+            ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> unread, BiPredicate<Class<?>, String> confined) {
+        this(files, listener, unread.or(LibraryCode::isUnread), CallGraph::fail, true);
+        this.isConfined = confined.or(LibraryCode::isConfined);
     }
 
     private CallGraph(
@@ -321,6 +322,14 @@ public final class CallGraph {
         return mayUseOrder;
     }
 
+    /** The application's types that the code which was read names in a class literal or a virtual call. */
+    public List<Class<?>> namedTypes() {
+        return Stream.concat(literals.stream(), virtualCalls.keySet().stream())
+                .filter(isLibrary.negate())
+                .distinct()
+                .toList();
+    }
+
     int methodCount() {
         return found.size();
     }
@@ -395,6 +404,7 @@ public final class CallGraph {
         } else if (constant instanceof Type type && type.getSort() == Type.OBJECT) {
             // An enum's class yields its constants, and an interface may be a further one of a lambda.
             Class<?> named = Classes.load(from, type.getInternalName());
+            literals.add(named);
             if (named.isEnum() || (strict && named.isInterface())) {
                 create(named, leadsTo);
             }

@@ -1,5 +1,7 @@
 package io.raftify.replication.atomic;
 
+import java.lang.reflect.Modifier;
+import java.util.function.BiPredicate;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.CallGraph.Access;
@@ -37,6 +39,12 @@ final class UsedStateSearch extends CommandReach {
     /** These write to an object that they are given, which could be the bean itself. */
     private static final Pattern UPDATES = Pattern.compile("readerForUpdating|updateValue|withValueToUpdate");
 
+    /** These can create objects of the application's classes. */
+    private static final Pattern READS = Pattern.compile("readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter");
+
+    /** The objects of those libraries that hold no data. */
+    private static final Pattern TOOLS = Pattern.compile(".*(Mapper|Reader|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
+
     private record Holder(BeanFootprint bean, Field field) {}
 
     /** The containers with which the replicated fields begin. Other objects may have got them before the start. */
@@ -45,8 +53,8 @@ final class UsedStateSearch extends CommandReach {
     private final Map<String, Map<Field, Use>> fields = new HashMap<>();
     private final Set<String> streamed = new HashSet<>();
 
-    private UsedStateSearch(List<BeanFootprint> beans, ClassFiles files, ReplicatedMethod command) {
-        super(beans, command, listener -> new CallGraph(files, listener, UsedStateSearch::isDetached, UPDATES));
+    private UsedStateSearch(List<BeanFootprint> beans, ClassFiles files, ReplicatedMethod command, BiPredicate<Class<?>, String> confined) {
+        super(beans, command, listener -> new CallGraph(files, listener, UsedStateSearch::isDetached, confined));
         for (BeanFootprint bean : beans) {
             bean.ownContainers().forEach((field, container) -> ownContainers.put(container, new Holder(bean, field)));
         }
@@ -54,15 +62,46 @@ final class UsedStateSearch extends CommandReach {
 
     /** Throws {@link UnknownReachException} if the command may use anything. */
     static UsedState find(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
-        UsedStateSearch search = new UsedStateSearch(beans, files, command);
+        Set<String> called = new HashSet<>();
+        UsedStateSearch search = new UsedStateSearch(beans, files, command, (type, method) -> {
+            if (isDetached(type)) {
+                called.add(method);
+            }
+            return isDetached(type) && !UPDATES.matcher(method).matches();
+        });
         search.begin(bean.target(), command);
         search.code.complete();
+        if (called.stream().anyMatch(READS.asMatchPredicate())) {
+            search.addDeserializedObjects();
+        }
         for (BeanFootprint other : beans) {
             if (other.isStreamed() && search.changesUnmarkedState) {
                 search.streamed.add(other.bean().name());
             }
         }
         return new UsedState(search.fields, search.streamed, List.copyOf(search.assumptions));
+    }
+
+    /** A mapper may have created an object of any class that the code names. An abstract type stands for its subtypes. */
+    private void addDeserializedObjects() {
+        Set<Class<?>> added = new HashSet<>();
+        while (!added.containsAll(code.namedTypes())) {
+            for (Class<?> type : code.namedTypes()) {
+                if (!added.add(type) || holdsObjectOf(type)) {
+                    continue;
+                }
+                if (Modifier.isAbstract(type.getModifiers())) {
+                    addValuesOf(ResolvableType.forClass(type));
+                } else {
+                    code.instantiate(type);
+                }
+            }
+            code.complete();
+        }
+    }
+
+    private static boolean isTool(ResolvableType type) {
+        return isDetached(type.toClass()) && TOOLS.matcher(type.toClass().getName()).matches();
     }
 
     private static boolean isDetached(Class<?> type) {
@@ -104,12 +143,12 @@ final class UsedStateSearch extends CommandReach {
 
     @Override
     boolean isConstant(ResolvableType type) {
-        return isDetached(type.toClass()) || super.isConstant(type);
+        return isTool(type) || super.isConstant(type);
     }
 
     @Override
     void addConstant(ResolvableType type) {
-        if (!isDetached(type.toClass())) {
+        if (!isTool(type)) {
             super.addConstant(type);
         }
     }
@@ -125,6 +164,8 @@ final class UsedStateSearch extends CommandReach {
         Holder holder = ownContainers.get(value);
         if (holder != null) {
             use(holder.bean(), holder.field(), Use.ALIAS);
+        } else if (isDetached(value.getClass())) {
+            throw unknown(field, "which holds mutable data of a library");
         } else {
             super.follow(field, value);
         }

@@ -1,5 +1,6 @@
 package io.raftify.replication.bytecode;
 
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
@@ -137,13 +138,20 @@ public final class Escapes {
                     Field field = sources.get(source);
                     if (field != null && !field.equals(destinationOf(instruction, sources))) {
                         escaped.add(field);
-                    } else if (instruction instanceof MethodInsnNode && isTheBean(source, body)) {
-                        // Code that gets the bean itself may call any of its methods, but a lambda only its own body.
-                        levels.forEach(this::visitNest);
+                    } else if (instruction instanceof MethodInsnNode call && isTheBean(source, body)) {
+                        passBeanTo(call.owner);
                     }
                 }
             }
         });
+    }
+
+    /** Code that gets the bean itself may call any of its methods, and read any field that is not private. A lambda runs only its body. */
+    private void passBeanTo(String owner) {
+        levels.forEach(this::visitNest);
+        if (levels.stream().noneMatch(level -> owner.equals(level) || owner.startsWith(level + "$"))) {
+            fields.stream().filter(field -> !Modifier.isPrivate(field.getModifiers())).forEach(escaped::add);
+        }
     }
 
     /** The instructions that yield the value of one of the fields. */
@@ -185,15 +193,16 @@ public final class Escapes {
     private void visitCalled(Handle called, Body caller) {
         String owner = called.getOwner();
         String signature = called.getName() + called.getDesc();
-        if (levels.contains(owner) || isInterfaceOfBean(owner)) {
+        if (levels.contains(owner) || interfaces().map(Type::getInternalName).anyMatch(owner::equals)) {
             levels.forEach(level -> visit(level, signature));
+            interfaces().filter(type -> !LibraryCode.contains(type)).forEach(type -> visit(Type.getInternalName(type), signature));
         } else if (owner.startsWith(caller.owner.name + "$")) {
             visit(owner, "");
         }
     }
 
-    private boolean isInterfaceOfBean(String owner) {
-        return Classes.withSupertypes(bean).map(Type::getInternalName).anyMatch(owner::equals);
+    private Stream<Class<?>> interfaces() {
+        return Classes.hierarchy(ClassUtils.getUserClass(bean)).filter(Class::isInterface);
     }
 
     private boolean isTheBean(AbstractInsnNode source, Body body) {

@@ -30,7 +30,7 @@ public final class LibraryCode {
                     "util\\.(?!ServiceLoader|\\w*ResourceBundle|Timer|Formatter)[\\w$]+#.*",
                     "util\\.concurrent\\.(?!ForkJoin|atomic\\.\\w*FieldUpdater).*",
                     "(util\\.(function|stream|regex|random)|math|time|text|nio\\.charset)\\..*",
-                    "(nio\\.\\w+|net\\.URI|security\\.MessageDigest|util\\.zip\\.CRC32C?|util\\.logging\\.Logger)#.*",
+                    "(nio\\.\\w+|net\\.(URI|URL(En|De)coder)|security\\.MessageDigest|util\\.zip\\.CRC32C?|util\\.logging\\.Logger)#.*",
                     "io\\.(ByteArray|Data)?(In|Out)putStream#.*",
                     "io\\.PrintStream#print.*")
             + ")");

@@ -11,10 +11,10 @@ final class BulkArgument extends AbstractCollection<@Nullable Object> {
 
     private final Collection<?> elements;
     private final UnaryOperator<@Nullable Object> beforeWrite;
-    private final UnaryOperator<@Nullable Object> beforeSearch;
+    private final Runnable beforeSearch;
 
     /** @param beforeSearch runs if the JDK loops over the written collection, and only searches the argument */
-    BulkArgument(Collection<?> elements, UnaryOperator<@Nullable Object> beforeWrite, UnaryOperator<@Nullable Object> beforeSearch) {
+    BulkArgument(Collection<?> elements, UnaryOperator<@Nullable Object> beforeWrite, Runnable beforeSearch) {
         this.elements = elements;
         this.beforeWrite = beforeWrite;
         this.beforeSearch = beforeSearch;
@@ -27,7 +27,8 @@ final class BulkArgument extends AbstractCollection<@Nullable Object> {
 
     @Override
     public boolean contains(@Nullable Object element) {
-        return elements.contains(beforeSearch.apply(element));
+        beforeSearch.run();
+        return elements.contains(element);
     }
 
     @Override

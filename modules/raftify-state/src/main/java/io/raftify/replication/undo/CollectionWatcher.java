@@ -33,7 +33,6 @@ abstract class CollectionWatcher extends Watcher {
         return action == null ? null : element -> action.accept(shown(element));
     }
 
-    /** The JDK calls {@code equals} on the argument, and a facade equals its target. */
     @Precedes("contains")
     @Nullable Object beforeContains(@Nullable Object element) {
         return element;
@@ -43,15 +42,8 @@ abstract class CollectionWatcher extends Watcher {
     void beforeContainsAll(Collection<?> elements) {}
 
     @Precedes({"removeAll", "retainAll"})
-    @Nullable Collection<?> beforeBulkRemoval(@Nullable Collection<?> elements) {
+    void beforeBulkRemoval(Collection<?> elements) {
         saveContent();
-        return elements == null ? null : new BulkArgument(elements, element -> element, this::beforeSearchIn);
-    }
-
-    /** Precedes the search for an element in the argument of a bulk removal. The argument may hold a queue's facade. */
-    final @Nullable Object beforeSearchIn(@Nullable Object element) {
-        saveContent();
-        return element instanceof Queue || element instanceof Map.Entry ? shown(element) : element;
     }
 
     @Precedes("removeIf")

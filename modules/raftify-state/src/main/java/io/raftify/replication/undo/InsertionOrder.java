@@ -30,7 +30,7 @@ final class InsertionOrder {
         this.witness = keys.iterator();
     }
 
-    /** Whether the collection is as the last command has left it. It can be asked only once after each command. */
+    /** Whether the collection is unchanged since {@link #acceptChanges}. A second question can give a false no. */
     boolean isCurrent() {
         try {
             witness.next();
@@ -45,8 +45,13 @@ final class InsertionOrder {
             return new InsertionOrder(keys);
         }
         history.addAll(added);
-        witness = keys.iterator();
+        acceptChanges();
         return this;
+    }
+
+    /** The history covers all changes so far. */
+    void acceptChanges() {
+        witness = keys.iterator();
     }
 
     List<@Nullable Object> history() {

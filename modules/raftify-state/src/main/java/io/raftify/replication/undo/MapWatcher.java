@@ -96,22 +96,13 @@ final class MapWatcher extends Watcher {
     }
 
     @Precedes("remove")
-    @Nullable Object beforeRemove(@Nullable Object key, @Nullable Object expected) {
-        Object comparable = asStored(key, expected);
+    void beforeRemove(@Nullable Object key, @Nullable Object expected) {
         beforeRemove(key);
-        return comparable;
     }
 
-    @Replaces
-    boolean replace(@Nullable Object key, @Nullable Object expected, @Nullable Object value) {
-        return map.replace(key, asStored(key, expected), beforePut(key, value));
-    }
-
-    /** Some maps call {@code equals} on the stored value, and a queue does not equal its facade. */
-    @SuppressWarnings("ReferenceEquality")
-    private @Nullable Object asStored(@Nullable Object key, @Nullable Object expected) {
-        Object stored = expected instanceof Queue ? map.get(key) : null;
-        return stored != null && Tracked.target(stored) == Tracked.targetOrNull(expected) ? stored : expected;
+    @Precedes("replace")
+    @Nullable Object beforeReplace(@Nullable Object key, @Nullable Object expected, @Nullable Object value) {
+        return beforePut(key, value);
     }
 
     @Precedes("computeIfAbsent")
@@ -151,7 +142,7 @@ final class MapWatcher extends Watcher {
     }
 
     private Map<?, ?> noting(Map<?, ?> entries) {
-        Collection<?> noted = new BulkArgument(entries.entrySet(), this::beforePutOf, entry -> entry);
+        Collection<?> noted = new BulkArgument(entries.entrySet(), this::beforePutOf, this::saveContent);
         return new AbstractMap<Object, Object>() {
             @Override
             public Set<Map.Entry<Object, Object>> entrySet() {

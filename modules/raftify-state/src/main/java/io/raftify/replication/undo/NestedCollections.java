@@ -19,16 +19,16 @@ final class NestedCollections {
 
     private NestedCollections() {}
 
+    /** A queue equals only itself, so it would not equal its facade where a command meets both. */
     static boolean needFacade(Object collection) {
-        return !isCheapToSave(collection) && !(collection instanceof LinkedHashMap && isInOrderOfAccess(Kinds.asMap(collection)));
+        return ClassModel.of(collection.getClass()).hasEquals()
+                && !isCheapToSave(collection)
+                && !(collection instanceof LinkedHashMap && isInOrderOfAccess(Kinds.asMap(collection)));
     }
 
-    /**
-     * Saving mutable elements could lead from one small collection to the next, through the whole state. A queue always gets a facade,
-     * because only a facade equals both the queue and another facade of it.
-     */
+    /** Saving mutable elements could lead from one small collection to the next, through the whole state. */
     private static boolean isCheapToSave(Object collection) {
-        if (!ClassModel.of(collection.getClass()).hasEquals() || Kinds.keysOf(collection).size() > SMALL) {
+        if (Kinds.keysOf(collection).size() > SMALL) {
             return false;
         }
         for (Object part : Contents.of(collection)) {

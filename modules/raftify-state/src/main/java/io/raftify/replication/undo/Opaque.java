@@ -1,5 +1,8 @@
 package io.raftify.replication.undo;
 
+import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.types.ClassModel;
 import java.util.Objects;
@@ -74,7 +77,9 @@ final class Opaque {
             return true;
         }
         try {
-            return exact && !isSameForm(stored, storedFormOf(value));
+            return exact
+                    && !(isSameForm(stored, storedFormOf(value), storedFormOf(value))
+                            && ConvertedValues.restoresExactly(declaredClassOf(value), value, exactForm()));
         } catch (Throwable ofTheConverter) {
             Failures.requireShared(ofTheConverter);
             return true;
@@ -90,22 +95,39 @@ final class Opaque {
         return stored;
     }
 
-    /** Whether two stored forms have equal values and the very same entities, in the same order. A doubt costs only a copy. */
-    private static boolean isSameForm(@Nullable Object one, @Nullable Object other) {
-        if (one == other || one == null || other == null || one.getClass() != other.getClass()) {
-            return one == other;
-        }
-        Class<?> type = one.getClass();
-        if (type.isRecord()) {
-            return ClassModel.of(type).components().stream()
-                    .allMatch(field -> isSameForm(Layout.read(field, one), Layout.read(field, other)));
-        } else if (!ClassModel.isJdk(type) && !type.isArray()) {
+    /**
+     * Whether two stored forms have equal values and the very same entities, in the same order.
+     *
+     * @param again the new form once more. What both new forms share is an object of the state, and the converter has made all else
+     */
+    private static boolean isSameForm(@Nullable Object old, @Nullable Object now, @Nullable Object again) {
+        if (old == now || old == null || now == null || again == null) {
+            return old == now;
+        } else if (old.getClass() != now.getClass() || now.getClass() != again.getClass() || now instanceof Enum) {
             return false;
-        } else if (!(one instanceof Object[] || one instanceof Optional || Layout.isContainer(type))) {
-            return Objects.deepEquals(one, other);
+        } else if (now == again && !Layout.isLeaf(now)) {
+            return false;
         }
-        @Nullable Object[] these = new SavedContainer(one).parts();
-        @Nullable Object[] those = new SavedContainer(other).parts();
-        return these.length == those.length && IntStream.range(0, these.length).allMatch(i -> isSameForm(these[i], those[i]));
+        List<@Nullable Object> olds = partsOf(old);
+        if (olds == null) {
+            return Objects.deepEquals(old, now);
+        }
+        List<@Nullable Object> nows = Objects.requireNonNull(partsOf(now));
+        List<@Nullable Object> agains = Objects.requireNonNull(partsOf(again));
+        return olds.size() == nows.size()
+                && IntStream.range(0, olds.size()).allMatch(i -> isSameForm(olds.get(i), nows.get(i), agains.get(i)));
+    }
+
+    /** Null for a value of the JDK, and for an array of primitives. */
+    private static @Nullable List<@Nullable Object> partsOf(Object form) {
+        Class<?> type = form.getClass();
+        if (form instanceof Object[] || form instanceof Optional || Layout.isContainer(type)) {
+            return Arrays.asList(new SavedContainer(form).parts());
+        } else if (ClassModel.isJdk(type)) {
+            return null;
+        }
+        List<@Nullable Object> parts = new ArrayList<>();
+        ClassModel.of(type).stateFields().forEach(field -> parts.add(Layout.read(field, form)));
+        return parts;
     }
 }

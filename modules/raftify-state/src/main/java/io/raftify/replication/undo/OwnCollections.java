@@ -119,6 +119,12 @@ final class OwnCollections {
         return guards.get(container);
     }
 
+    /** The collection behind a facade or behind a bean's own wrapper, and any other value as it is. */
+    Object targetOf(Object value) {
+        Guard guard = guards.get(value);
+        return guard != null ? guard.target : Tracked.target(value);
+    }
+
     Collection<Guard> all() {
         return guards.values();
     }

@@ -19,6 +19,7 @@ final class Rollback {
 
     private static final Logger log = LoggerFactory.getLogger(Rollback.class);
 
+    private final OwnCollections own;
     private final KnownObjects known;
     private final List<Undo> undos;
     private final List<Opaque> opaque;
@@ -26,7 +27,8 @@ final class Rollback {
     private final List<Refill> refills = new ArrayList<>();
     private final Set<String> problems = new TreeSet<>();
 
-    Rollback(KnownObjects known, List<Undo> undos, List<Opaque> opaque, List<BeanRoot> roots) {
+    Rollback(OwnCollections own, KnownObjects known, List<Undo> undos, List<Opaque> opaque, List<BeanRoot> roots) {
+        this.own = own;
         this.known = known;
         this.undos = undos;
         this.opaque = opaque;
@@ -52,7 +54,7 @@ final class Rollback {
             known.restoreFields();
         }
         if (!oldForms.isEmpty()) {
-            new Replacement(oldForms, refills, this::attempt).replaceIn(roots);
+            new Replacement(own, oldForms, refills, this::attempt).replaceIn(roots);
             refillAll();
         }
         refills.forEach(refill -> attempt(refill.container(), refill::requireComplete));

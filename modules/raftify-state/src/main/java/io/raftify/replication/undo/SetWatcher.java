@@ -75,12 +75,12 @@ final class SetWatcher extends KeyedWatcher {
             beforeUnknownMethod();
             return elements;
         }
-        return elements == null ? null : new BulkArgument(elements, this::beforeAdd, this::beforeSearchIn);
+        return elements == null ? null : new BulkArgument(elements, this::beforeAdd, this::saveContent);
     }
 
     @Precedes("removeAll")
     @Nullable Collection<?> beforeRemoveAll(@Nullable Collection<?> elements) {
-        return elements == null ? null : new BulkArgument(elements, this::beforeRemove, this::beforeSearchIn);
+        return elements == null ? null : new BulkArgument(elements, this::beforeRemove, this::saveContent);
     }
 
     @Replaces
