@@ -28,11 +28,17 @@ final class ContractRunner {
 
     private record Request(Function<FacadeFields, ?> field, Consumer<FacadeFields> fill) {}
 
+    /** A case that asks for more uses one collection at a time, such as for each sequence of calls of an iterator. */
+    private static final int MAX_SUBJECTS = 50;
+
     private final UndoLog log = new UndoLog();
     private final List<FacadeFields> beans = new ArrayList<>();
     private final List<BeanRoot> roots = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private final List<String> faults = new ArrayList<>();
+    private List<Request> current = List.of();
+    private List<Picture> before = List.of();
     private boolean inCommand;
     private int handedOut;
     private int passed;
@@ -59,9 +65,13 @@ final class ContractRunner {
     private <T> T subject(Function<FacadeFields, T> field, Consumer<T> fill) {
         if (inCommand) {
             int number = handedOut++;
+            if (number > 0 && number % MAX_SUBJECTS == 0) {
+                rollBack();
+                begin(number);
+            }
             // This throws where the case expects that the creation fails.
             fill.accept(field.apply(new FacadeFields()));
-            return field.apply(beans.get(number));
+            return field.apply(beans.get(number % MAX_SUBJECTS));
         }
         requests.add(new Request(field, bean -> fill.accept(field.apply(bean))));
         T plain = field.apply(new FacadeFields());
@@ -95,41 +105,51 @@ final class ContractRunner {
             failedWhenPlain++;
             return;
         }
-        prepareState();
-        List<Picture> before = pictures();
-
-        log.begin();
-        roots.subList(0, requests.size()).forEach(log::saveAll);
+        faults.clear();
+        begin(0);
         inCommand = true;
         handedOut = 0;
         Throwable failure = catchThrowable(test::runBare);
         inCommand = false;
-        List<String> problems = log.rollBack();
+        rollBack();
+        if (failure == null && faults.isEmpty()) {
+            passed++;
+        } else {
+            failures.add(test.getName() + (failure != null ? ": " + failure : " is not rolled back: " + faults));
+        }
+    }
 
+    private void begin(int firstRequest) {
+        current = requests.subList(firstRequest, Math.min(firstRequest + MAX_SUBJECTS, requests.size()));
+        prepareState();
+        before = pictures();
+        log.begin();
+        roots.subList(0, current.size()).forEach(log::saveAll);
+    }
+
+    private void rollBack() {
+        faults.addAll(log.rollBack());
         List<Picture> after = pictures();
         Throwable inexact = catchThrowable(() -> {
-            assertThat(problems).isEmpty();
             for (int i = 0; i < before.size(); i++) {
                 after.get(i).assertRestores(before.get(i), any -> false);
             }
         });
-        if (failure == null && inexact == null) {
-            passed++;
-        } else {
-            failures.add(test.getName() + (failure != null ? ": " + failure : " is not rolled back: " + inexact));
+        if (inexact != null) {
+            faults.add(inexact.toString());
         }
     }
 
     private void prepareState() {
-        while (beans.size() < requests.size()) {
+        while (beans.size() < current.size()) {
             FacadeFields bean = new FacadeFields();
             log.guard(bean, List.of());
             assertThat(bean.unwrapped()).allMatch(Tracked.class::isInstance);
             beans.add(bean);
             roots.add(log.rootOf(bean));
         }
-        for (int i = 0; i < requests.size(); i++) {
-            Request request = requests.get(i);
+        for (int i = 0; i < current.size(); i++) {
+            Request request = current.get(i);
             FacadeFields bean = beans.get(i);
             // A case may ask for content that the collection refuses.
             Throwable unused = catchThrowable(() -> request.fill().accept(bean));
@@ -137,8 +157,8 @@ final class ContractRunner {
     }
 
     private List<Picture> pictures() {
-        return IntStream.range(0, requests.size())
-                .mapToObj(i -> Picture.of(requests.get(i).field().apply(beans.get(i))))
+        return IntStream.range(0, current.size())
+                .mapToObj(i -> Picture.of(current.get(i).field().apply(beans.get(i))))
                 .toList();
     }
 }

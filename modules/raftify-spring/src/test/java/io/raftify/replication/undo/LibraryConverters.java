@@ -23,11 +23,8 @@ final class LibraryConverters {
     private LibraryConverters() {}
 
     static final class BitSets implements ValueConverter<BitSet, long[]> {
-        static final AtomicInteger CONVERSIONS = new AtomicInteger();
-
         @Override
         public long[] toStored(BitSet bits) {
-            CONVERSIONS.incrementAndGet();
             return bits.toLongArray();
         }
 
@@ -51,8 +48,11 @@ final class LibraryConverters {
     }
 
     static final class JsonNodes implements ValueConverter<JsonNode, String> {
+        static final AtomicInteger CONVERSIONS = new AtomicInteger();
+
         @Override
         public String toStored(JsonNode node) {
+            CONVERSIONS.incrementAndGet();
             return node.toString();
         }
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
-import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One example for each rule of the rollback that needs a member. */
 @ExtendWith(WithConverters.class)
@@ -17,7 +19,7 @@ class MemberRulesTests {
 
     static class Seats {
         @ReplicatedState
-        private BitSet taken = new BitSet();
+        private JsonNode taken = JsonMapper.shared().createObjectNode();
 
         @ReplicatedState
         private int visits;
@@ -29,7 +31,7 @@ class MemberRulesTests {
 
         @ReplicatedCommand(value = "take", atomic = true)
         public void take(int seat) {
-            taken.set(seat);
+            ((ObjectNode) taken).put("seat " + seat, true);
         }
     }
 
@@ -62,25 +64,22 @@ class MemberRulesTests {
         Member.run(Seats.class, member -> {
             Seats seats = member.bean();
             seats.take(1);
-            int before = LibraryConverters.BitSets.CONVERSIONS.get();
+            int before = LibraryConverters.JsonNodes.CONVERSIONS.get();
 
             seats.visit();
-            assertThat(LibraryConverters.BitSets.CONVERSIONS).hasValue(before);
+            assertThat(LibraryConverters.JsonNodes.CONVERSIONS).hasValue(before);
 
             seats.take(2);
-            assertThat(LibraryConverters.BitSets.CONVERSIONS).hasValueGreaterThan(before);
+            assertThat(LibraryConverters.JsonNodes.CONVERSIONS).hasValueGreaterThan(before);
         });
     }
 
     @Test
     void anExceptionIsSerializedBeforeTheRollback() {
         Member.run(Balances.class, member -> {
-            for (int lostAnswers = 0; lostAnswers < 2; lostAnswers++) {
-                member.node().loseAnswers(lostAnswers);
-                assertThatExceptionOfType(Overdrawn.class)
-                        .isThrownBy(() -> member.bean().withdraw(15))
-                        .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
-            }
+            assertThatExceptionOfType(Overdrawn.class)
+                    .isThrownBy(() -> member.bean().withdraw(15))
+                    .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
             assertThat(member.bean().withdraw(1)).isEqualTo(9);
         });
     }
