@@ -32,6 +32,7 @@ final class BeanContext implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private final IncompleteRollbacks rollbacks = new IncompleteRollbacks();
     private @Nullable Recording recording;
 
     private BeanContext(List<Class<?>> components, List<String> properties) {
@@ -53,7 +54,7 @@ final class BeanContext implements AutoCloseable {
                 RaftNode.class,
                 () -> new InProcessMember(
                                 settings(),
-                                new PartialChanges(bean.record(), bean.replicatedBeans()),
+                                new RollbackCheck(bean.record(), bean.replicatedBeans(), bean.rollbacks),
                                 new InProcessNetwork())
                         .node(),
                 definition -> definition.setDestroyMethodName("close"));
@@ -178,6 +179,10 @@ final class BeanContext implements AutoCloseable {
     public void close() {
         Collection<CopyWatch> watches = context.isActive() ? LostChanges.watchesOf(context) : List.of();
         context.close();
-        LostChanges.endTest(watches);
+        try {
+            LostChanges.endTest(watches);
+        } finally {
+            rollbacks.endTest();
+        }
     }
 }

@@ -15,7 +15,7 @@ final class LostChangesListener implements TestExecutionListener {
         }
     }
 
-    private static Optional<ApplicationContext> activeContextOf(TestContext test) {
+    static Optional<ApplicationContext> activeContextOf(TestContext test) {
         try {
             return Optional.of(test.getApplicationContext());
         } catch (IllegalStateException closedByTest) {

@@ -39,6 +39,7 @@ public final class RaftCluster {
     private final Duration timeout;
     private final InProcessNetwork network = new InProcessNetwork();
     private final TestTime time = new TestTime();
+    private final IncompleteRollbacks rollbacks = new IncompleteRollbacks();
     private final Map<String, PeerAddress> addresses = new LinkedHashMap<>();
     private final List<RaftClusterNode> nodes;
     private final Clients clients;
@@ -327,7 +328,8 @@ public final class RaftCluster {
 
     private void start(RaftClusterNode node, Runnable prepared) {
         Path dataDir = directory == null ? null : directory.resolve(node.id());
-        MemberInitializer member = new MemberInitializer(node.id(), addresses, dataDir, network, time, node::created);
+        MemberInitializer member =
+                new MemberInitializer(node.id(), addresses, dataDir, network, time, rollbacks, node::created);
         ApplicationContextInitializer<GenericApplicationContext> role = context -> {
             member.initialize(context);
             node.addService(context);
@@ -335,6 +337,10 @@ public final class RaftCluster {
         ConfigurableApplicationContext started = InParallel.named(
                 node.id(), () -> deployed.getOrDefault(node, application).start(role, List.of(), prepared));
         node.started(started);
+    }
+
+    IncompleteRollbacks rollbacks() {
+        return rollbacks;
     }
 
     /** What every test method finds: all nodes there, reaching each other, ready. */

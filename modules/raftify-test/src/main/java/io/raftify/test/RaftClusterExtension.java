@@ -71,9 +71,13 @@ final class RaftClusterExtension
     public void afterEach(ExtensionContext context) {
         RaftCluster cluster = context.getStore(NAMESPACE).get(RaftCluster.class, RaftCluster.class);
         if (cluster != null) {
-            LostChanges.endTest(cluster.nodes().stream()
-                    .flatMap(node -> node.takeWatches().stream())
-                    .toList());
+            try {
+                LostChanges.endTest(cluster.nodes().stream()
+                        .flatMap(node -> node.takeWatches().stream())
+                        .toList());
+            } finally {
+                cluster.rollbacks().endTest();
+            }
         }
     }
 

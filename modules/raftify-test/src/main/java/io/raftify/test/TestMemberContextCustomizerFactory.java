@@ -40,6 +40,7 @@ final class TestMemberContextCustomizerFactory implements ContextCustomizerFacto
                             null,
                             new InProcessNetwork(),
                             new TestTime(),
+                            new IncompleteRollbacks(),
                             member -> {})
                     .initialize(generic);
         }

@@ -10,11 +10,8 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StorageType;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 
 /** One member, three ways to ask for it. */
@@ -75,25 +72,6 @@ class ReplicatedBeanSliceTests {
         }
     }
 
-    @Nested
-    @ReplicatedBeanTest(beans = Counter.class)
-    @ExtendWith(OutputCaptureExtension.class)
-    class WithACommandThatChangesAndThrows {
-
-        @Test
-        void itIsNamedWithTheFieldThatStaysChangedAndOneThatChecksFirstIsNot(
-                @Autowired Counter counter, CapturedOutput output) {
-            assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> counter.countUpTo(0));
-            assertThat(output).doesNotContain("counter.count-up-to");
-
-            assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> counter.countUpTo(1));
-
-            assertThat(output)
-                    .containsOnlyOnce("The command 'counter.count-up-to' threw an exception after it had changed"
-                            + " [replicatedBeanSliceTests.Counter.count]");
-        }
-    }
-
     /** Not a component: of no other test's business. */
     static class Counter {
 
@@ -103,14 +81,6 @@ class ReplicatedBeanSliceTests {
         @ReplicatedCommand("counter.count")
         public int count() {
             return ++count;
-        }
-
-        @ReplicatedCommand(value = "counter.count-up-to", atomic = false)
-        public void countUpTo(int most) {
-            while (count < most) {
-                count++;
-            }
-            throw new IllegalStateException("that is all");
         }
     }
 
