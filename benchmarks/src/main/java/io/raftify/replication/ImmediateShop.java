@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * A bean of the shop on an {@link ImmediateNode}, with a member's tables and the highest format level.
+ * A bean, such as the shop, on an {@link ImmediateNode}, with a member's tables and the highest format level.
  *
  * <p>It lacks what a member adds to each entry: the stored idempotency key, the replay record, and the hashes and digests that members
  * compare. Timers and effects are scheduled, but do not run.
@@ -53,6 +53,10 @@ final class ImmediateShop implements AutoCloseable {
 
     Shop shop() {
         return context.getBean(Shop.class);
+    }
+
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
     }
 
     ImmediateNode node() {
