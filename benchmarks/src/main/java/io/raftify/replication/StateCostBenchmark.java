@@ -77,12 +77,6 @@ public class StateCostBenchmark {
         context.close();
     }
 
-    /** An atomic command that throws. */
-    @Benchmark
-    public void copyAndPutBack() throws IOException {
-        image.copy().putInPlace();
-    }
-
     /** For as long commands wait when a snapshot is taken. */
     @Benchmark
     public Object captureImage() {

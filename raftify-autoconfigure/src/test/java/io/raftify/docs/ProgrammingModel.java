@@ -57,7 +57,7 @@ final class ProgrammingModel {
             return left;
         }
 
-        @ReplicatedCommand(value = "inventory.reserve-all", atomic = true)
+        @ReplicatedCommand("inventory.reserve-all")
         public void reserveAll(Map<String, Integer> quantities) {
             quantities.forEach(this::reserve);
         }

@@ -54,12 +54,9 @@ public abstract class Accounts implements Sized {
 
     @ReplicatedCommand("accounts.deposit")
     public long deposit(long id) {
-        return increment(id);
-    }
-
-    @ReplicatedCommand(value = "accounts.deposit-atomically", atomic = true)
-    public long depositAtomically(long id) {
-        return increment(id);
+        Account account = Objects.requireNonNull(map().get(id));
+        map().put(id, new Account(account.balance() + 1, account.owner()));
+        return account.balance() + 1;
     }
 
     /** Returns how many of these commands have been applied. */
@@ -79,12 +76,6 @@ public abstract class Accounts implements Sized {
     @ReplicatedQuery
     public int size() {
         return map().size();
-    }
-
-    private long increment(long id) {
-        Account account = Objects.requireNonNull(map().get(id));
-        map().put(id, new Account(account.balance() + 1, account.owner()));
-        return account.balance() + 1;
     }
 
     public static class InHeap extends Accounts {

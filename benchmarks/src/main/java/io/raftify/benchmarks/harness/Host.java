@@ -117,7 +117,6 @@ public final class Host {
             switch (workload.write()) {
                 case PUT -> accounts().put(id, Accounts.Account.changed(id));
                 case READ_MODIFY_WRITE -> accounts().deposit(id);
-                case ATOMIC -> accounts().depositAtomically(id);
             }
         });
     }

@@ -26,11 +26,11 @@ public record Settings(
         List<String> jvmOptions,
         Path work) {
 
-    private static final List<String> ROWS = List.of("throughput", "p99", "etcd", "atomic", "keys", "start", "join");
+    private static final List<String> ROWS = List.of("throughput", "p99", "etcd", "keys", "start", "join");
 
     public static final String USAGE = """
             benchmarks/run-stored [options]
-              --rows A,B         any of throughput, p99, etcd, atomic, keys, start, join (all)
+              --rows A,B         any of throughput, p99, etcd, keys, start, join (all)
               --entries N        in the stored map (10000000, or 100000000 with --growth)
               --etcd-entries N   in etcd (100000)
               --keyed-calls N    between a call and its retry (5000000)

@@ -13,8 +13,7 @@ public record Workload(Write write, boolean skewed, int callers) implements Seri
 
     public enum Write {
         PUT,
-        READ_MODIFY_WRITE,
-        ATOMIC
+        READ_MODIFY_WRITE
     }
 
     public long nextKey(int entries) {

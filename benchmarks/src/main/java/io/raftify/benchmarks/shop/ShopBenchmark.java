@@ -19,14 +19,14 @@ import java.util.Optional;
  *
  * <ul>
  *   <li><b>Save</b> puts an order under its customer's number, and returns it. PostgreSQL upserts it as {@code jsonb}.
- *   <li><b>Place</b> is an atomic command with an idempotency key. It lowers five stocks, raises the customer's total, and inserts the
+ *   <li><b>Place</b> is a command with an idempotency key. It lowers five stocks, raises the customer's total, and inserts the
  *       order with an index by customer. PostgreSQL does that in a JDBC transaction, and in a stored function.
  *   <li><b>Bestseller</b> is Place with the same item in every order. It runs together with Place.
  *   <li><b>Checkout</b> is Place with a timer, an event and an effect. It counts when its effect has run.
  *   <li><b>Page</b> is a linearizable query for 20 orders of one customer, by the index. PostgreSQL's caller parses their JSON.
  *   <li><b>Sale</b> gives each new buyer one ticket of one show. Redis with two replicas does that in a Lua script, once as it comes and
  *       once with a sync on two servers.
- *   <li><b>Transfer</b> is an atomic command that changes two balances, once with a journal that goes to PostgreSQL and once without.
+ *   <li><b>Transfer</b> is a command that changes two balances, once with a journal that goes to PostgreSQL and once without.
  *       PostgreSQL's own transaction updates both balances, and inserts the entry.
  *   <li><b>Backlog</b> fills the journal of one member whose database is down, with 1,000 entries for each account.
  * </ul>

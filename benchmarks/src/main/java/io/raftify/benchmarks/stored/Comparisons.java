@@ -58,13 +58,6 @@ final class Comparisons {
                     table.add("etcd", "skipped: not on PATH");
                 }
             }
-            if (settings.rows().contains("atomic")) {
-                compare(
-                        "Median latency",
-                        result -> result.micros(50),
-                        new Side(stored, new Workload(Write.ATOMIC, false, 1)),
-                        new Side(stored, new Workload(Write.READ_MODIFY_WRITE, false, 1)));
-            }
             measure();
         }
         report(table);

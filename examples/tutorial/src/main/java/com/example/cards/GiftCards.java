@@ -71,12 +71,12 @@ class GiftCards {
 
     record NewCard(String card, int amount) {}
 
-    @ReplicatedCommand(value = "cards.issue-all", atomic = true)
+    @ReplicatedCommand("cards.issue-all")
     public void issueAll(List<NewCard> order) {
         order.forEach(item -> issue(item.card(), item.amount()));
     }
 
-    @ReplicatedCommand(value = "cards.issue-valid", atomic = true)
+    @ReplicatedCommand("cards.issue-valid")
     public void issueValid(List<NewCard> order) {
         issueAll(order.stream().filter(GiftCards::isValid).toList());
     }

@@ -252,7 +252,7 @@ class ServicesAndRepositoriesTests {
             this.payments = payments;
         }
 
-        @ReplicatedCommand(value = "transfers.transfer", atomic = true)
+        @ReplicatedCommand("transfers.transfer")
         public void transfer(long from, long to, long cents) {
             payments.save(new Payment(from, cents));
             Account source = accounts.findById(from).orElseThrow();

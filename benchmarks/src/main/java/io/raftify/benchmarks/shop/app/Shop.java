@@ -61,24 +61,24 @@ public class Shop implements Sized {
         }
     }
 
-    @ReplicatedCommand(value = "shop.place", atomic = true)
+    @ReplicatedCommand("shop.place")
     public Receipt place(@IdempotencyKey UUID key, Order order) {
         return book(order);
     }
 
-    @ReplicatedCommand(value = "shop.place-async", atomic = true)
+    @ReplicatedCommand("shop.place-async")
     public CompletableFuture<Receipt> placeAsync(@IdempotencyKey UUID key, Order order) {
         return CompletableFuture.completedFuture(book(order));
     }
 
-    @ReplicatedCommand(value = "shop.place-all", atomic = true)
+    @ReplicatedCommand("shop.place-all")
     public void placeAll(List<Order> batch) {
         for (Order order : batch) {
             book(order);
         }
     }
 
-    @ReplicatedCommand(value = "shop.checkout", atomic = true)
+    @ReplicatedCommand("shop.checkout")
     public Receipt checkout(@IdempotencyKey UUID key, Order order, @Nullable CommandContext context) {
         Objects.requireNonNull(context);
         context.schedule(EXPIRE, order.id().toString(), PAYMENT_PERIOD);

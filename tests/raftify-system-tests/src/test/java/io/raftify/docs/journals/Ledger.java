@@ -26,7 +26,7 @@ class Ledger {
     @ReplicatedState
     private final StoredMap<Long, Long> balances = StoredMap.create();
 
-    @ReplicatedCommand(value = "ledger.transfer", atomic = true)
+    @ReplicatedCommand("ledger.transfer")
     public void transfer(@IdempotencyKey String request, long from, long to, long cents, CommandContext context) {
         post(new Posting(from, -cents), context);
         post(new Posting(to, cents), context);
@@ -40,7 +40,7 @@ class Ledger {
         postings.add(posting, context);
     }
 
-    @ReplicatedCommand(value = "ledger.adopt", atomic = true)
+    @ReplicatedCommand("ledger.adopt")
     public void adopt(Position from, Position to, List<Posting> newer, CommandContext context) {
         if (postings.continueAfter(from, to, newer.size(), context)) {
             newer.forEach(posting -> balances.merge(posting.account(), posting.cents(), Long::sum));
@@ -62,7 +62,7 @@ class Ledger {
     }
 
     /** Pays one cent from the bank to each of that many accounts. */
-    @ReplicatedCommand(value = "ledger.pay-out", atomic = true, timeout = "1m")
+    @ReplicatedCommand(value = "ledger.pay-out", timeout = "1m")
     public void payOut(int accounts, CommandContext context) {
         post(new Posting(BANK, -accounts), context);
         for (long account = 1; account <= accounts; account++) {
@@ -75,7 +75,7 @@ class Ledger {
         context.schedule("ledger.fee", Long.toString(account), BETWEEN_FEES);
     }
 
-    @ReplicatedTimer(value = "ledger.fee", atomic = true)
+    @ReplicatedTimer("ledger.fee")
     void fee(String account, CommandContext context) {
         if (!closed) {
             post(new Posting(Long.parseLong(account), -1), context);

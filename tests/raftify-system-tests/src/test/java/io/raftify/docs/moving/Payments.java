@@ -97,7 +97,7 @@ class Payments {
         }
     }
 
-    @ReplicatedCommand(value = "payments.hold", atomic = true)
+    @ReplicatedCommand("payments.hold")
     public long hold(String reference, long account, long cents, Duration time, CommandContext context) {
         refuseIfClosed();
         Optional<Long> earlier = byReference
@@ -115,7 +115,7 @@ class Payments {
     }
 
     /** Returns whether the hold is captured. */
-    @ReplicatedCommand(value = "payments.capture", atomic = true)
+    @ReplicatedCommand("payments.capture")
     public boolean capture(long id, long payee, CommandContext context) {
         refuseIfClosed();
         Hold hold = holds.get(id);
@@ -126,7 +126,7 @@ class Payments {
         return true;
     }
 
-    @ReplicatedTimer(value = "payments.expire", atomic = true)
+    @ReplicatedTimer("payments.expire")
     void expire(String key, CommandContext context) {
         Hold hold = holds.get(Long.parseLong(key));
         if (hold != null && hold.status() == Status.OPEN) {
@@ -179,7 +179,7 @@ class Payments {
         lastHoldId = Math.max(lastHoldId, hold.id());
     }
 
-    @ReplicatedTimer(value = "payments.interest", cron = "${payments.interest-cron}", catchUp = true, atomic = true)
+    @ReplicatedTimer(value = "payments.interest", cron = "${payments.interest-cron}", catchUp = true)
     void beginRun(String time, CommandContext context) {
         Instant run = Instant.parse(time);
         if (mode == Mode.OPEN && run.isAfter(lastRun)) {
@@ -193,7 +193,7 @@ class Payments {
         context.schedule("payments.interest-step", run.toString(), Duration.ZERO);
     }
 
-    @ReplicatedTimer(value = "payments.interest-step", atomic = true)
+    @ReplicatedTimer("payments.interest-step")
     void step(String key, CommandContext context) {
         Instant run = Instant.parse(key);
         List<Long> accounts = balances.tailMap(Objects.requireNonNull(paidUpTo.get(run)), false).keySet().stream()
@@ -213,14 +213,14 @@ class Payments {
         }
     }
 
-    @ReplicatedCommand(value = "payments.replace-balances", atomic = true)
+    @ReplicatedCommand("payments.replace-balances")
     public void replaceBalances(long after, long last, Map<Long, Long> rows) {
         require(Mode.CLOSED);
         balances.subMap(after, false, last, true).clear();
         balances.putAll(rows);
     }
 
-    @ReplicatedCommand(value = "payments.replace-holds", atomic = true)
+    @ReplicatedCommand("payments.replace-holds")
     public void replaceHolds(long after, long last, Map<Long, Hold> rows) {
         require(Mode.CLOSED);
         holds.subMap(after, false, last, true).clear();
@@ -251,7 +251,7 @@ class Payments {
         return mode == Mode.CLOSED;
     }
 
-    @ReplicatedCommand(value = "payments.adopt", atomic = true)
+    @ReplicatedCommand("payments.adopt")
     public void adopt(Position from, Position to, List<Posting> newer, CommandContext context) {
         if (postings.continueAfter(from, to, newer.size(), context)) {
             newer.forEach(posting -> apply(posting, context));
