@@ -132,6 +132,7 @@ final class CommonShapes {
         private final StoredMap<Integer, Long> balances = StoredMap.create();
 
         @ReplicatedState
+        @SuppressWarnings("UnusedVariable") // The benchmark measures only its write.
         private long deposits;
 
         @Override

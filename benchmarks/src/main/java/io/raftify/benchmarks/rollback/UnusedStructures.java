@@ -20,6 +20,7 @@ class UnusedStructures extends Shape implements StreamedState {
     record Note(int id, int other) {}
 
     @ReplicatedState
+    @SuppressWarnings("UnusedVariable") // The measured commands must not use it.
     private long[] array = new long[0];
 
     @ReplicatedState
