@@ -3,6 +3,7 @@ package io.raftify.replication.scan;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.Application.Atomicity;
+import io.raftify.replication.analysis.ApplicationAnalysis;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import java.lang.reflect.Method;
@@ -13,12 +14,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the commands and timers that an operator reviews before format level 5 makes them atomic. */
 @NullMarked
 final class KeptChangesList {
+
+    private static final int SHOWN_CAUSES = 5;
 
     private final Map<Class<?>, String> unreadBeans = new HashMap<>();
 
@@ -28,12 +32,15 @@ final class KeptChangesList {
     }
 
     /**
-     * Returns one line for each command, sorted.
+     * Returns one line for each command, sorted. A last line names other code that could not be read.
      *
-     * @param found the reason for each command that the analysis has found
+     * @param analysis has followed the code of the beans
      */
     List<String> lines(
-            Collection<ReplicatedBean> beans, Map<CheckedBean, Application.Bean> scanned, Map<Method, String> found) {
+            Collection<ReplicatedBean> beans,
+            Map<CheckedBean, Application.Bean> scanned,
+            ApplicationAnalysis analysis) {
+        Map<Method, String> found = analysis.keptChanges();
         List<String> lines = new ArrayList<>();
         for (ReplicatedBean bean : beans) {
             Map<Method, Atomicity> atomicity = Objects.requireNonNull(
@@ -47,6 +54,11 @@ final class KeptChangesList {
             }
         }
         Collections.sort(lines);
+        if (!analysis.unread().isEmpty()
+                && beans.stream().anyMatch(bean -> !bean.atomicFromLevel5().isEmpty())) {
+            lines.add("any command that runs code which could not be read: "
+                    + analysis.unread().stream().limit(SHOWN_CAUSES).collect(Collectors.joining("; ")));
+        }
         return lines;
     }
 

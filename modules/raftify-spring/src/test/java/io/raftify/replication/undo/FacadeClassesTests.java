@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,23 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 class FacadeClassesTests {
 
-    private static final List<String> VIEWS = List.of("keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap",
-            "descendingSet", "headSet", "tailSet", "headMap", "tailMap", "subList", "reversed", "sequencedKeySet", "sequencedValues", "sequencedEntrySet");
+    private static final List<String> VIEWS = List.of(
+            "keySet",
+            "values",
+            "entrySet",
+            "navigableKeySet",
+            "descendingKeySet",
+            "descendingMap",
+            "descendingSet",
+            "headSet",
+            "tailSet",
+            "headMap",
+            "tailMap",
+            "subList",
+            "reversed",
+            "sequencedKeySet",
+            "sequencedValues",
+            "sequencedEntrySet");
 
     private final FacadeFields plain = new FacadeFields();
     private final FacadeFields guarded = new FacadeFields();
@@ -57,9 +73,11 @@ class FacadeClassesTests {
         for (int i = 0; i < plain.unwrapped().size(); i++) {
             Object collection = plain.unwrapped().get(i);
             Map<String, Object> views = viewsOf(guarded.unwrapped().get(i));
-            viewsOf(collection).forEach((name, view) -> castsOf(view)
-                    .filter(type -> !type.isInstance(views.get(name)))
-                    .forEach(type -> misfits.add(collection.getClass().getSimpleName() + "." + name + " is no " + type.getSimpleName())));
+            viewsOf(collection)
+                    .forEach((name, view) -> castsOf(view)
+                            .filter(type -> !type.isInstance(views.get(name)))
+                            .forEach(type -> misfits.add(collection.getClass().getSimpleName() + "." + name + " is no "
+                                    + type.getSimpleName())));
         }
 
         assertThat(misfits).isEmpty();
@@ -67,16 +85,29 @@ class FacadeClassesTests {
 
     private static Stream<Class<?>> castsOf(Object view) {
         return Stream.<Class<?>>concat(Stream.of(view.getClass()), ClassUtils.getAllInterfacesAsSet(view).stream())
-                .filter(type -> Modifier.isPublic(type.getModifiers()) && type != Cloneable.class);
+                .filter(type -> Modifier.isPublic(type.getModifiers()) && type != Cloneable.class)
+                // No facade can extend this class.
+                .filter(type -> type != ConcurrentHashMap.KeySetView.class);
     }
 
     private static Map<String, Object> viewsOf(Object collection) {
         Map<String, Object> views = new TreeMap<>();
-        for (Class<?> type : List.of(List.class, NavigableSet.class, NavigableMap.class, Deque.class, LinkedHashSet.class, LinkedHashMap.class, Map.class)) {
+        for (Class<?> type : List.of(
+                List.class,
+                NavigableSet.class,
+                NavigableMap.class,
+                Deque.class,
+                LinkedHashSet.class,
+                LinkedHashMap.class,
+                Map.class)) {
             for (Method method : type.getMethods()) {
                 if (type.isInstance(collection) && VIEWS.contains(method.getName())) {
-                    Object[] arguments = Stream.of(method.getParameterTypes()).map(FacadeClassesTests::argumentOf).toArray();
-                    views.put(method.getName() + "/" + arguments.length, Objects.requireNonNull(ReflectionUtils.invokeMethod(method, collection, arguments)));
+                    Object[] arguments = Stream.of(method.getParameterTypes())
+                            .map(FacadeClassesTests::argumentOf)
+                            .toArray();
+                    views.put(
+                            method.getName() + "/" + arguments.length,
+                            Objects.requireNonNull(ReflectionUtils.invokeMethod(method, collection, arguments)));
                 }
             }
         }
