@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import tools.jackson.databind.node.ObjectNode;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
@@ -280,6 +281,72 @@ class TransactionTests {
             Entry entry = targetOf(directory).accounts.get("a").entries.get(0);
             assertThat(entry.text).isEqualTo("first");
             assertThat(targetOf(directory).byText).containsExactly(Map.entry("first", entry));
+        });
+    }
+
+    record Payment(long amount) {
+        void bookIn(Imports imports) {
+            imports.add(amount);
+        }
+    }
+
+    static class Imports implements StreamedState {
+        private static final JsonMapper JSON = JsonMapper.shared();
+
+        final ObjectNode settings = JSON.createObjectNode();
+
+        @ReplicatedState
+        long total;
+
+        @ReplicatedCommand("import")
+        public void importAll(List<String> lines) {
+            for (String line : lines) {
+                JSON.readValue(line, Payment.class).bookIn(this);
+            }
+        }
+
+        private void add(long amount) {
+            total += amount;
+        }
+
+        @ReplicatedCommand("configure")
+        public void configureAndFail(String name) {
+            settings.put(name, true);
+            throw new IllegalArgumentException("refused");
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            byte[] bytes = JSON.writeValueAsBytes(settings);
+            return out -> out.write(bytes);
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            settings.removeAll().setAll((ObjectNode) JSON.readTree(in));
+        }
+    }
+
+    @Test
+    void changesOfAnObjectThatJacksonCreatesAreRolledBack() {
+        context(Imports.class).run(context -> {
+            Imports imports = context.getBean(Imports.class);
+            imports.importAll(List.of("{\"amount\": 1}"));
+
+            assertThatThrownBy(() -> imports.importAll(List.of("{\"amount\": 5}", "{"))).isInstanceOf(RuntimeException.class);
+
+            assertThat(targetOf(imports).total).isOne();
+        });
+    }
+
+    @Test
+    void streamedStateInATreeOfJacksonIsRolledBack() {
+        context(Imports.class).run(context -> {
+            Imports imports = context.getBean(Imports.class);
+
+            assertThatIllegalArgumentException().isThrownBy(() -> imports.configureAndFail("dark"));
+
+            assertThat(targetOf(imports).settings).isEmpty();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.undo;
 
+import java.util.concurrent.ConcurrentHashMap;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
 import io.raftify.convert.ValueConverter;
@@ -44,6 +45,61 @@ final class LibraryConverters {
         @Override
         public Date fromStored(Long millis) {
             return new Date(millis);
+        }
+    }
+
+    /** Has a converter whose stored form is a class, and which returns one object for each name. */
+    static final class Method {
+        private static final Map<String, Method> KNOWN = new ConcurrentHashMap<>();
+
+        final String name;
+
+        private Method(String name) {
+            this.name = name;
+        }
+
+        static Method named(String name) {
+            return KNOWN.computeIfAbsent(name, Method::new);
+        }
+    }
+
+    static final class Name {
+        String text = "";
+    }
+
+    static final class Methods implements ValueConverter<Method, Name> {
+        @Override
+        public Name toStored(Method method) {
+            Name name = new Name();
+            name.text = method.name;
+            return name;
+        }
+
+        @Override
+        public Method fromStored(Name name) {
+            return Method.named(name.text);
+        }
+    }
+
+    /** Rejects a negative count. */
+    static final class Gauge {
+        int count;
+    }
+
+    static final class Gauges implements ValueConverter<Gauge, Integer> {
+        @Override
+        public Integer toStored(Gauge gauge) {
+            if (gauge.count < 0) {
+                throw new IllegalArgumentException("negative");
+            }
+            return gauge.count;
+        }
+
+        @Override
+        public Gauge fromStored(Integer count) {
+            Gauge gauge = new Gauge();
+            gauge.count = count;
+            return gauge;
         }
     }
 

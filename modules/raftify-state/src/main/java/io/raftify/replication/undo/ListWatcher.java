@@ -40,6 +40,10 @@ final class ListWatcher extends CollectionWatcher {
     @Precedes({"indexOf", "lastIndexOf", "search"})
     void beforeSearch(@Nullable Object element) {}
 
+    /** A synchronized wrapper keeps this view from one command to the next. */
+    @Precedes("reversed")
+    void beforeView() {}
+
     @Precedes("subList")
     void beforeView(int from, int to) {}
 

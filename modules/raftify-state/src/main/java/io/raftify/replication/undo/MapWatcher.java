@@ -40,7 +40,7 @@ final class MapWatcher extends Watcher {
     @Precedes({"get", "containsKey", "containsValue", "lowerEntry", "lowerKey", "floorEntry", "floorKey", "ceilingEntry", "ceilingKey", "higherEntry", "higherKey"})
     void beforeRead(@Nullable Object key) {}
 
-    @Precedes({"keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap"})
+    @Precedes({"keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap", "reversed"})
     void beforeView() {}
 
     @Precedes({"headMap", "tailMap"})

@@ -18,7 +18,7 @@ final class SetWatcher extends KeyedWatcher {
         return element;
     }
 
-    @Precedes({"first", "last", "getFirst", "getLast", "descendingSet"})
+    @Precedes({"first", "last", "getFirst", "getLast", "descendingSet", "reversed"})
     void beforeRead() {}
 
     @Precedes({"lower", "floor", "ceiling", "higher", "headSet", "tailSet"})
