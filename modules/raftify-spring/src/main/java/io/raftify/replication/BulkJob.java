@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import io.raftify.replication.stored.BulkStep;
 import io.raftify.replication.BulkProgress.State;
+import io.raftify.replication.stored.BulkStep;
 
 /** The life cycle of a named job. It is replicated state, so the names of its fields are part of the stored format. */
 final class BulkJob {

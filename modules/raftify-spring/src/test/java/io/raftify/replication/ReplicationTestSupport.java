@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import org.springframework.context.event.ContextRefreshedEvent;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.wire.CommandEnvelope;
@@ -14,6 +13,7 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextRefreshedEvent;
 
 /** Contexts with replicated beans in front of a member of a cluster of one. */
 public final class ReplicationTestSupport {
@@ -29,11 +29,12 @@ public final class ReplicationTestSupport {
 
     /** The context of a member at format level 4, where an atomic command copies the heap state. */
     public static ApplicationContextRunner copying(Class<?>... beans) {
-        return context(beans).withInitializer(context -> context.addApplicationListener(event -> {
-            if (event instanceof ContextRefreshedEvent) {
-                context.getBean(SingleMemberNode.class).setFormatLevel(4);
-            }
-        }));
+        return context(beans)
+                .withInitializer(context -> context.addApplicationListener(event -> {
+                    if (event instanceof ContextRefreshedEvent) {
+                        context.getBean(SingleMemberNode.class).setFormatLevel(4);
+                    }
+                }));
     }
 
     /** The context with that level of the startup check. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
@@ -35,6 +34,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.AopTestUtils;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Commands with the default settings, from format level 5 on. */
 @NullMarked
@@ -106,8 +106,10 @@ class TransactionTests {
             ledger.open("a");
             Account account = targetOf(ledger).accounts.get("a");
 
-            assertThatThrownBy(() -> ledger.bookAndSchedule("unknown", "key", null)).hasMessageContaining("unknown");
-            assertThatThrownBy(() -> ledger.bookAndSchedule("expire", "k".repeat(100_000), null)).hasMessageContaining("key");
+            assertThatThrownBy(() -> ledger.bookAndSchedule("unknown", "key", null))
+                    .hasMessageContaining("unknown");
+            assertThatThrownBy(() -> ledger.bookAndSchedule("expire", "k".repeat(100_000), null))
+                    .hasMessageContaining("key");
             assertThatThrownBy(() -> ledger.bookAndReturn(2_000_000)).isInstanceOf(ResultTooLargeException.class);
 
             assertThat(account.balance).isZero();
@@ -229,7 +231,8 @@ class TransactionTests {
             archive.add(1);
             assertThatIllegalStateException()
                     .isThrownBy(() -> archive.add(-9))
-                    .withMessageContaining("threw java.lang.IllegalArgumentException, and could not be rolled back completely");
+                    .withMessageContaining(
+                            "threw java.lang.IllegalArgumentException, and could not be rolled back completely");
 
             assertThat(node.warnings().get("rollbackIncomplete")).contains("'add'", Archive.class.getName());
             archive.add(10);
@@ -333,7 +336,8 @@ class TransactionTests {
             Imports imports = context.getBean(Imports.class);
             imports.importAll(List.of("{\"amount\": 1}"));
 
-            assertThatThrownBy(() -> imports.importAll(List.of("{\"amount\": 5}", "{"))).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(() -> imports.importAll(List.of("{\"amount\": 5}", "{")))
+                    .isInstanceOf(RuntimeException.class);
 
             assertThat(targetOf(imports).total).isOne();
         });

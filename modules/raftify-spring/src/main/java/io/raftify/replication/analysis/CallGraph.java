@@ -1,7 +1,5 @@
 package io.raftify.replication.analysis;
 
-import java.util.regex.Pattern;
-import java.util.function.BiPredicate;
 import io.raftify.asm.ConstantDynamic;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
@@ -32,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -119,7 +118,10 @@ public final class CallGraph {
      * @param confined whether a method of those libraries can reach the application only through its receiver and arguments
      */
     public CallGraph(
-            ClassFiles files, Consumer<Access> listener, Predicate<Class<?>> unread, BiPredicate<Class<?>, String> confined) {
+            ClassFiles files,
+            Consumer<Access> listener,
+            Predicate<Class<?>> unread,
+            BiPredicate<Class<?>, String> confined) {
         this(files, listener, unread.or(LibraryCode::isUnread), CallGraph::fail, true);
         this.isConfined = confined.or(LibraryCode::isConfined);
     }

@@ -5,7 +5,6 @@ import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.bytecode.LibraryCode;
-import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;

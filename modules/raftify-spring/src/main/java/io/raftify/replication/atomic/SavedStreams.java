@@ -3,8 +3,8 @@ package io.raftify.replication.atomic;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.model.ReplicatedBean;
-import io.raftify.replication.undo.Failures;
 import io.raftify.replication.state.StreamedPart;
+import io.raftify.replication.undo.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -99,7 +99,10 @@ final class SavedStreams {
             return true;
         } catch (Throwable failure) {
             Failures.requireShared(failure);
-            log.error("A rollback is incomplete, because restore() of the bean '{}' has failed.", saved.bean.name(), failure);
+            log.error(
+                    "A rollback is incomplete, because restore() of the bean '{}' has failed.",
+                    saved.bean.name(),
+                    failure);
             return false;
         }
     }

@@ -1,16 +1,14 @@
 package io.raftify.replication.atomic;
 
-import java.lang.reflect.Modifier;
-import java.util.function.BiPredicate;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
-import io.raftify.replication.analysis.CallGraph.Access;
 import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.undo.BeanRoot.Use;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -18,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.springframework.core.ResolvableType;
 
@@ -40,10 +39,12 @@ final class UsedStateSearch extends CommandReach {
     private static final Pattern UPDATES = Pattern.compile("readerForUpdating|updateValue|withValueToUpdate");
 
     /** These can create objects of the application's classes. */
-    private static final Pattern READS = Pattern.compile("readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter");
+    private static final Pattern READS =
+            Pattern.compile("readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter");
 
     /** The objects of those libraries that hold no data. */
-    private static final Pattern TOOLS = Pattern.compile(".*(Mapper|Reader|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
+    private static final Pattern TOOLS =
+            Pattern.compile(".*(Mapper|Reader|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
 
     private record Holder(BeanFootprint bean, Field field) {}
 
@@ -53,7 +54,11 @@ final class UsedStateSearch extends CommandReach {
     private final Map<String, Map<Field, Use>> fields = new HashMap<>();
     private final Set<String> streamed = new HashSet<>();
 
-    private UsedStateSearch(List<BeanFootprint> beans, ClassFiles files, ReplicatedMethod command, BiPredicate<Class<?>, String> confined) {
+    private UsedStateSearch(
+            List<BeanFootprint> beans,
+            ClassFiles files,
+            ReplicatedMethod command,
+            BiPredicate<Class<?>, String> confined) {
         super(beans, command, listener -> new CallGraph(files, listener, UsedStateSearch::isDetached, confined));
         for (BeanFootprint bean : beans) {
             bean.ownContainers().forEach((field, container) -> ownContainers.put(container, new Holder(bean, field)));
@@ -101,7 +106,8 @@ final class UsedStateSearch extends CommandReach {
     }
 
     private static boolean isTool(ResolvableType type) {
-        return isDetached(type.toClass()) && TOOLS.matcher(type.toClass().getName()).matches();
+        return isDetached(type.toClass())
+                && TOOLS.matcher(type.toClass().getName()).matches();
     }
 
     private static boolean isDetached(Class<?> type) {
@@ -126,7 +132,10 @@ final class UsedStateSearch extends CommandReach {
             return;
         }
         Footprint values = new Footprint();
-        values.add(field, ResolvableType.forField(field, bean.bean().type()), BeanFootprint.valueOf(field, bean.bean().target()));
+        values.add(
+                field,
+                ResolvableType.forField(field, bean.bean().type()),
+                BeanFootprint.valueOf(field, bean.bean().target()));
         instantiate(values, field.getName());
         Object custom = bean.customContainers().get(field);
         if (custom != null && !LibraryCode.contains(custom.getClass())) {

@@ -1,11 +1,11 @@
 package io.raftify.replication.call;
 
-import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.analysis.ArgumentOrder;
 import io.raftify.replication.codec.Codecs;
 import io.raftify.replication.encoding.containers.Comparators;
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.exact.ValueChecks;
 import io.raftify.replication.model.BeanCatalog;
 import java.lang.reflect.Field;

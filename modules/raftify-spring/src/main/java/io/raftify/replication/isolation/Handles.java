@@ -1,7 +1,7 @@
 package io.raftify.replication.isolation;
 
-import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Contents;
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

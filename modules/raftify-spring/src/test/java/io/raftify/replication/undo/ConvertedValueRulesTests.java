@@ -76,7 +76,8 @@ class ConvertedValueRulesTests {
     void aRemovedAndChangedValueReturnsToASynchronizedMap() {
         Logged<Library> logged = library();
 
-        assertThat(logged.rollBack(bean -> ((ObjectNode) bean.locked.remove("c")).put("n", 6))).isEmpty();
+        assertThat(logged.rollBack(bean -> ((ObjectNode) bean.locked.remove("c")).put("n", 6)))
+                .isEmpty();
 
         assertThat(logged.bean.locked).containsExactlyEntriesOf(library().bean.locked);
     }
@@ -85,7 +86,8 @@ class ConvertedValueRulesTests {
     void aChangeThatTheStoredFormHidesIsUndone() {
         Logged<Library> logged = library();
 
-        assertThat(logged.rollBack(bean -> ((ObjectNode) bean.locked.get("c")).put("n", 5L))).isEmpty();
+        assertThat(logged.rollBack(bean -> ((ObjectNode) bean.locked.get("c")).put("n", 5L)))
+                .isEmpty();
 
         assertThat(logged.bean.locked.get("c").get("n").isInt()).isTrue();
     }

@@ -1,7 +1,5 @@
 package io.raftify.replication.bytecode;
 
-import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
@@ -29,6 +27,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -75,7 +75,9 @@ public final class Escapes {
     private Escapes(Class<?> bean, List<Field> fields) {
         this.bean = bean;
         this.fields = fields;
-        for (Class<?> level = ClassUtils.getUserClass(bean); !LibraryCode.contains(level); level = level.getSuperclass()) {
+        for (Class<?> level = ClassUtils.getUserClass(bean);
+                !LibraryCode.contains(level);
+                level = level.getSuperclass()) {
             levels.add(Type.getInternalName(level));
         }
     }
@@ -119,7 +121,9 @@ public final class Escapes {
 
     private void visit(String owner, String beginning) {
         ClassNode node = file(owner);
-        Instructions.methods(node, beginning).filter(visited::add).forEach(method -> pending.add(new Body(node, method)));
+        Instructions.methods(node, beginning)
+                .filter(visited::add)
+                .forEach(method -> pending.add(new Body(node, method)));
     }
 
     private void check(Body body) {
@@ -150,7 +154,9 @@ public final class Escapes {
     private void passBeanTo(String owner) {
         levels.forEach(this::visitNest);
         if (levels.stream().noneMatch(level -> owner.equals(level) || owner.startsWith(level + "$"))) {
-            fields.stream().filter(field -> !Modifier.isPrivate(field.getModifiers())).forEach(escaped::add);
+            fields.stream()
+                    .filter(field -> !Modifier.isPrivate(field.getModifiers()))
+                    .forEach(escaped::add);
         }
     }
 
@@ -195,7 +201,9 @@ public final class Escapes {
         String signature = called.getName() + called.getDesc();
         if (levels.contains(owner) || interfaces().map(Type::getInternalName).anyMatch(owner::equals)) {
             levels.forEach(level -> visit(level, signature));
-            interfaces().filter(type -> !LibraryCode.contains(type)).forEach(type -> visit(Type.getInternalName(type), signature));
+            interfaces()
+                    .filter(type -> !LibraryCode.contains(type))
+                    .forEach(type -> visit(Type.getInternalName(type), signature));
         } else if (owner.startsWith(caller.owner.name + "$")) {
             visit(owner, "");
         }
@@ -250,7 +258,8 @@ public final class Escapes {
             return 0;
         } else if (instruction instanceof MethodInsnNode call) {
             boolean view = call.getOpcode() != Opcodes.INVOKESTATIC
-                    && VIEW.matcher(Type.getReturnType(call.desc).getDescriptor()).matches();
+                    && VIEW.matcher(Type.getReturnType(call.desc).getDescriptor())
+                            .matches();
             return Type.getArgumentCount(call.desc) + (view ? 1 : 0);
         }
         int opcode = instruction.getOpcode();

@@ -12,7 +12,6 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.springframework.core.ResolvableType;
 
 /** Holds the state fields of one bean against what can be written, restored in place and put back. */

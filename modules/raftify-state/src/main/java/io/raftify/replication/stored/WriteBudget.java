@@ -1,8 +1,8 @@
 package io.raftify.replication.stored;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.raftify.internal.FormatFeature;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.raftify.replication.undo;
 
-import org.springframework.core.ResolvableType;
 import io.raftify.replication.types.ValueType;
-import java.util.List;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 
 /**
  * The replicated fields of one bean, from which a command reaches the state.

@@ -1,7 +1,5 @@
 package io.raftify.replication.undo;
 
-import java.util.Map;
-import java.util.Queue;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Spliterator;

@@ -11,7 +11,9 @@ final class FormerContent {
 
     private static final class Link {
         @Nullable Object key;
+
         @Nullable Object value;
+
         Link previous = this;
         Link next = this;
 

@@ -1,7 +1,5 @@
 package io.raftify.replication.undo;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,30 +22,32 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The collections that can have a facade. A subclass may behave differently, so only these exact classes count. */
 final class Kinds {
 
     private static final Set<Class<?>> WITH_FACADE = Stream.<Class<?>>of(
-            ArrayList.class,
-            LinkedList.class,
-            Vector.class,
-            Stack.class,
-            CopyOnWriteArrayList.class,
-            ArrayDeque.class,
-            ConcurrentLinkedQueue.class,
-            ConcurrentLinkedDeque.class,
-            HashSet.class,
-            LinkedHashSet.class,
-            TreeSet.class,
-            ConcurrentHashMap.KeySetView.class,
-            ConcurrentSkipListSet.class,
-            HashMap.class,
-            LinkedHashMap.class,
-            TreeMap.class,
-            ConcurrentHashMap.class,
-            ConcurrentSkipListMap.class)
+                    ArrayList.class,
+                    LinkedList.class,
+                    Vector.class,
+                    Stack.class,
+                    CopyOnWriteArrayList.class,
+                    ArrayDeque.class,
+                    ConcurrentLinkedQueue.class,
+                    ConcurrentLinkedDeque.class,
+                    HashSet.class,
+                    LinkedHashSet.class,
+                    TreeSet.class,
+                    ConcurrentHashMap.KeySetView.class,
+                    ConcurrentSkipListSet.class,
+                    HashMap.class,
+                    LinkedHashMap.class,
+                    TreeMap.class,
+                    ConcurrentHashMap.class,
+                    ConcurrentSkipListMap.class)
             .filter(Kinds::canOverrideAll)
             .collect(Collectors.toUnmodifiableSet());
 
@@ -57,7 +57,8 @@ final class Kinds {
     private static boolean canOverrideAll(Class<?> type) {
         return type == ConcurrentHashMap.KeySetView.class
                 || Stream.of(type.getMethods())
-                        .noneMatch(method -> Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
+                        .noneMatch(method ->
+                                Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
     }
 
     static boolean hasFacade(Class<?> type) {

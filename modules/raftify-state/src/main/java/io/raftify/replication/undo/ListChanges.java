@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** The writes to a list. Each is noted before it happens, and the sizes tell later what it did. */
 final class ListChanges extends Changes {
 
-    private record Note(int index, @Nullable Object element, int size, @Nullable Note previous) {}
+    private record Note(
+            int index,
+            @Nullable Object element,
+            int size,
+            @Nullable Note previous) {}
 
     private final List<@Nullable Object> list;
     private @Nullable Note last;

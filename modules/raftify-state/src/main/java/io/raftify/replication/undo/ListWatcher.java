@@ -31,7 +31,18 @@ final class ListWatcher extends CollectionWatcher {
         }
     }
 
-    @Precedes({"getFirst", "getLast", "peek", "peekFirst", "peekLast", "element", "firstElement", "lastElement", "empty", "trimToSize"})
+    @Precedes({
+        "getFirst",
+        "getLast",
+        "peek",
+        "peekFirst",
+        "peekLast",
+        "element",
+        "firstElement",
+        "lastElement",
+        "empty",
+        "trimToSize"
+    })
     void beforeRead() {}
 
     @Precedes({"get", "elementAt", "ensureCapacity"})

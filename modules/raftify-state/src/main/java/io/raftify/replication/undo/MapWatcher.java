@@ -1,13 +1,11 @@
 package io.raftify.replication.undo;
 
-import java.util.Iterator;
+import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;
-import io.raftify.replication.encoding.containers.Tracked;
-import java.util.AbstractMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
@@ -37,7 +35,19 @@ final class MapWatcher extends Watcher {
     @Precedes({"firstEntry", "lastEntry", "firstKey", "lastKey", "mappingCount"})
     void beforeRead() {}
 
-    @Precedes({"get", "containsKey", "containsValue", "lowerEntry", "lowerKey", "floorEntry", "floorKey", "ceilingEntry", "ceilingKey", "higherEntry", "higherKey"})
+    @Precedes({
+        "get",
+        "containsKey",
+        "containsValue",
+        "lowerEntry",
+        "lowerKey",
+        "floorEntry",
+        "floorKey",
+        "ceilingEntry",
+        "ceilingKey",
+        "higherEntry",
+        "higherKey"
+    })
     void beforeRead(@Nullable Object key) {}
 
     @Precedes({"keySet", "values", "entrySet", "navigableKeySet", "descendingKeySet", "descendingMap", "reversed"})
@@ -119,9 +129,12 @@ final class MapWatcher extends Watcher {
 
     @Replaces
     @Nullable Object merge(
-            @Nullable Object key, @Nullable Object value, BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> function) {
+            @Nullable Object key,
+            @Nullable Object value,
+            BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> function) {
         Objects.requireNonNull(function);
-        return handOut(map.merge(key, beforePut(key, value), (old, given) -> computed(key, function.apply(handOut(old), value))));
+        return handOut(map.merge(
+                key, beforePut(key, value), (old, given) -> computed(key, function.apply(handOut(old), value))));
     }
 
     @Precedes("replaceAll")
@@ -165,7 +178,8 @@ final class MapWatcher extends Watcher {
     private Object beforePutOf(@Nullable Object element) {
         Map.Entry<?, ?> entry = WatchedEntry.asEntry(element);
         Object key = entry.getKey();
-        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(key, beforePut(key, entry.getValue()));
+        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(
+                key, beforePut(key, entry.getValue()));
     }
 
     @Precedes("pollFirstEntry")

@@ -1,10 +1,10 @@
 package io.raftify.replication.undo;
 
-import java.util.Arrays;
-import java.util.ArrayList;
-import java.util.List;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.types.ClassModel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;

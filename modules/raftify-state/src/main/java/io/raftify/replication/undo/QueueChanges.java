@@ -4,7 +4,6 @@ import io.raftify.replication.encoding.containers.Contents;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,11 @@ final class QueueChanges extends Changes {
     }
 
     /** @param removed null for an addition */
-    private record Note(End end, int added, @Nullable Object removed, @Nullable Note previous) {}
+    private record Note(
+            End end,
+            int added,
+            @Nullable Object removed,
+            @Nullable Note previous) {}
 
     private @Nullable Note last;
     private long writes;

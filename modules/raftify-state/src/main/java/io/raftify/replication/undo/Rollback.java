@@ -49,7 +49,8 @@ final class Rollback {
             attempt(undo.container(), () -> Optional.ofNullable(undo.restore()).ifPresent(refills::add));
         }
         refillAll();
-        if (refills.stream().anyMatch(refill -> !Kinds.hasFacade(refill.container().getClass()))) {
+        if (refills.stream()
+                .anyMatch(refill -> !Kinds.hasFacade(refill.container().getClass()))) {
             // The code of an application's collection may have assigned fields again.
             known.restoreFields();
         }
@@ -66,7 +67,8 @@ final class Rollback {
             return;
         }
         for (Stage stage : Stage.values()) {
-            List<Refill> due = refills.stream().filter(refill -> refill.stage() == stage).toList();
+            List<Refill> due =
+                    refills.stream().filter(refill -> refill.stage() == stage).toList();
             int passes = stage == Stage.READS_NOTHING ? 1 : Math.min(MAX_PASSES, due.size());
             while (passes > 0 && refill(due)) {
                 passes--;
@@ -93,7 +95,10 @@ final class Rollback {
         } catch (Throwable failure) {
             Failures.requireShared(failure);
             if (problems.add(subject.getClass().getName())) {
-                log.error("A rollback is incomplete, because a {} could not be restored.", subject.getClass().getName(), failure);
+                log.error(
+                        "A rollback is incomplete, because a {} could not be restored.",
+                        subject.getClass().getName(),
+                        failure);
             }
         }
     }

@@ -46,7 +46,8 @@ final class Trees {
     }
 
     private static void fill(
-            TreeMap<@Nullable Object, @Nullable Object> map, List<Map.Entry<@Nullable Object, @Nullable Object>> entries) {
+            TreeMap<@Nullable Object, @Nullable Object> map,
+            List<Map.Entry<@Nullable Object, @Nullable Object>> entries) {
         map.clear();
         map.putAll(new TreeMap<@Nullable Object, @Nullable Object>(map.comparator()) {
             @Override

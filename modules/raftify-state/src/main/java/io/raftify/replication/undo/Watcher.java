@@ -35,7 +35,8 @@ abstract class Watcher {
         if (entry == null) {
             return null;
         }
-        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(handOut(entry.getKey()), handOut(entry.getValue())) {
+        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(
+                handOut(entry.getKey()), handOut(entry.getValue())) {
             @Override
             public @Nullable Object setValue(@Nullable Object value) {
                 // The JDK's entries refuse that with different messages.

@@ -68,7 +68,8 @@ final class Containers {
     }
 
     static Rule listOf(Position element) {
-        return behindFacade((value, walk) -> isPlainList(value.getClass()) && acceptsElements((List<?>) value, element, walk));
+        return behindFacade(
+                (value, walk) -> isPlainList(value.getClass()) && acceptsElements((List<?>) value, element, walk));
     }
 
     private static boolean isPlainList(Class<?> type) {
@@ -77,7 +78,8 @@ final class Containers {
 
     /** The elements must be scalars, because a set compares others with the application's {@code equals} method. */
     static Rule setOf(Position scalar) {
-        return behindFacade((value, walk) -> SETS.contains(value.getClass()) && acceptsElements((Set<?>) value, scalar, walk));
+        return behindFacade(
+                (value, walk) -> SETS.contains(value.getClass()) && acceptsElements((Set<?>) value, scalar, walk));
     }
 
     static Rule mapOf(Rule key, Position content) {

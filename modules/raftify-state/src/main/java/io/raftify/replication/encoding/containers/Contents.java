@@ -1,12 +1,11 @@
 package io.raftify.replication.encoding.containers;
 
-import java.util.function.Predicate;
-import java.util.List;
 import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What is in collections, maps, holders and arrays, as an array. In that of a map keys and values alternate. */

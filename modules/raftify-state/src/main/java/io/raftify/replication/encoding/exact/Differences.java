@@ -1,7 +1,7 @@
 package io.raftify.replication.encoding.exact;
 
-import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Comparators;
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;

@@ -1,8 +1,8 @@
 package io.raftify.replication.encoding.exact;
 
-import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.encoding.containers.ContainerKind;
+import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import java.io.Externalizable;
