@@ -49,7 +49,7 @@ final class UsedStateSearch extends CommandReach {
     private record Holder(BeanFootprint bean, Field field) {}
 
     /** The containers with which the replicated fields begin. Other objects may have got them before the start. */
-    private final Map<Object, Holder> ownContainers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Holder> ownContainers = new IdentityHashMap<>();
 
     private final Map<String, Map<Field, Use>> fields = new HashMap<>();
     private final Set<String> streamed = new HashSet<>();

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Collections of several classes, which are new or copies of a part of the state. */
-@SuppressWarnings("JdkObsolete")
+@SuppressWarnings({"JdkObsolete", "UndefinedEquals"})
 @NullMarked
 final class CollectionShape<E, C extends Collection<E>> implements Shape<C> {
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs code so near the end of the stack that only a given number of small calls would fit. */
 @NullMarked
+@SuppressWarnings("InfiniteRecursion")
 final class Dive {
 
     private final Runnable code;

@@ -15,6 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** One example for each rule of the rollback that needs a member. */
 @ExtendWith(WithConverters.class)
 @NullMarked
+@SuppressWarnings("UnusedVariable")
 class MemberRulesTests {
 
     static class Seats {

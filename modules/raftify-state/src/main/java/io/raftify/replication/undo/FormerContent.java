@@ -36,7 +36,7 @@ final class FormerContent {
     private final Object container;
     private final int width;
     private final @Nullable Object[] later;
-    private final Map<@Nullable Object, Link> links = new IdentityHashMap<>();
+    private final IdentityHashMap<@Nullable Object, Link> links = new IdentityHashMap<>();
     private final Link end = new Link();
     private int size;
     private boolean inOrder = true;

@@ -143,6 +143,14 @@ final class KnownObjects {
         }
     }
 
+    void resetDerivedFields() {
+        for (int i = 0; i < size; i++) {
+            if (notes[i] instanceof Layout layout) {
+                layout.resetDerived(objectAt(i));
+            }
+        }
+    }
+
     /** Forgets all objects. Returns the table for the next command. */
     KnownObjects cleared() {
         if (objects.length > KEPT_CAPACITY) {

@@ -58,7 +58,7 @@ final class OwnCollections {
     private final UndoLog log;
 
     /** By the collection, and by its wrapper if it has one. */
-    private final Map<Object, Guard> guards = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Guard> guards = new IdentityHashMap<>();
 
     OwnCollections(UndoLog log) {
         this.log = log;

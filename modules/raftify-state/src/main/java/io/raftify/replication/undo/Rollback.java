@@ -4,7 +4,6 @@ import io.raftify.replication.undo.Refill.Stage;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +36,7 @@ final class Rollback {
 
     /** Returns the classes of the objects that could not be restored. */
     List<String> run() {
-        Map<Object, Object> oldForms = new IdentityHashMap<>();
+        IdentityHashMap<Object, Object> oldForms = new IdentityHashMap<>();
         for (Opaque each : opaque) {
             if (each.hasChanged()) {
                 attempt(each.value(), () -> oldForms.put(each.value(), each.exactForm()));
@@ -69,7 +68,7 @@ final class Rollback {
         for (Stage stage : Stage.values()) {
             List<Refill> due =
                     refills.stream().filter(refill -> refill.stage() == stage).toList();
-            int passes = stage == Stage.READS_NOTHING ? 1 : Math.min(MAX_PASSES, due.size());
+            int passes = stage == Stage.READS_NOTHING ? 1 : MAX_PASSES;
             while (passes > 0 && refill(due)) {
                 passes--;
             }
@@ -85,6 +84,10 @@ final class Rollback {
                     changed.add(refill);
                 }
             });
+        }
+        if (!changed.isEmpty()) {
+            // A hash or a comparator may have filled a cache from a container that was not yet restored.
+            known.resetDerivedFields();
         }
         return !changed.isEmpty();
     }

@@ -8,6 +8,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +22,17 @@ final class Trees {
     /** @param content in the order of the tree */
     static void fill(Object tree, @Nullable Object[] content) {
         if (tree instanceof TreeSet) {
-            fill((TreeSet<@Nullable Object>) Kinds.asCollection(tree), Arrays.asList(content));
+            fill((SortedSet<@Nullable Object>) Kinds.asCollection(tree), Arrays.asList(content));
             return;
         }
         List<Map.Entry<@Nullable Object, @Nullable Object>> entries = new ArrayList<>();
         for (int i = 0; i < content.length; i += 2) {
             entries.add(new AbstractMap.SimpleEntry<>(content[i], content[i + 1]));
         }
-        fill((TreeMap<@Nullable Object, @Nullable Object>) Kinds.asMap(tree), entries);
+        fill((SortedMap<@Nullable Object, @Nullable Object>) Kinds.asMap(tree), entries);
     }
 
-    private static void fill(TreeSet<@Nullable Object> set, List<@Nullable Object> elements) {
+    private static void fill(SortedSet<@Nullable Object> set, List<@Nullable Object> elements) {
         set.clear();
         set.addAll(new TreeSet<@Nullable Object>(set.comparator()) {
             @Override
@@ -46,7 +48,7 @@ final class Trees {
     }
 
     private static void fill(
-            TreeMap<@Nullable Object, @Nullable Object> map,
+            SortedMap<@Nullable Object, @Nullable Object> map,
             List<Map.Entry<@Nullable Object, @Nullable Object>> entries) {
         map.clear();
         map.putAll(new TreeMap<@Nullable Object, @Nullable Object>(map.comparator()) {
