@@ -57,7 +57,14 @@ class DifferentialTests {
         switch (command.fate()) {
             case COMMITTED -> logged.commit(steps);
             case ROLLED_BACK -> logged.assertRollsBack(steps, value -> ConvertedShapes.isReplaceable(turn, value));
-            case UNTRACKED -> steps.accept(logged.bean);
+            case UNTRACKED -> {
+                // The restore of a snapshot changes the state outside any command.
+                if (command.number() % 2 == 0) {
+                    steps.accept(logged.bean);
+                } else {
+                    logged.runWithoutRollback(steps);
+                }
+            }
         }
     }
 }

@@ -34,6 +34,15 @@ final class Logged<B> {
         }
     }
 
+    void runWithoutRollback(Consumer<B> command) {
+        log.beginWithoutRollback();
+        try {
+            command.accept(bean);
+        } finally {
+            log.commit();
+        }
+    }
+
     /** Returns the problems of the rollback. */
     List<String> rollBack(Consumer<B> command) {
         Throwable failure = catchThrowable(() -> run(command));

@@ -71,7 +71,7 @@ abstract class CollectionWatcher extends Watcher {
 
     @Precedes("parallelStream")
     final void beforeOtherThreads() {
-        if (guard.log.isRunningHere()) {
+        if (guard.log.isRunningHere() && guard.log.isSaving()) {
             guard.log.giveUpFacades();
         }
     }

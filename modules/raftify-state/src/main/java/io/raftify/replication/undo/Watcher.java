@@ -17,17 +17,17 @@ abstract class Watcher {
         this.guard = guard;
     }
 
-    final boolean isInCommand() {
-        return guard.log.isRunningHere();
+    final boolean needsHooks() {
+        return guard.needsHooks();
     }
 
-    private boolean isActive() {
-        return guard.watched() != null;
+    private boolean isSaving() {
+        return guard.watched() != null && guard.log.isSaving();
     }
 
     /** Precedes each moment at which the command gets an element. Returns what it gets. */
     final @Nullable Object handOut(@Nullable Object element) {
-        return isActive() ? guard.log.handOut(element, guard.origin) : element;
+        return isSaving() ? guard.log.handOut(element, guard.origin) : element;
     }
 
     /** Takes an unmodifiable entry, which the map may have lost. */
@@ -48,7 +48,7 @@ abstract class Watcher {
     /** Precedes each moment at which the collection gets a value of the command. Returns what it stores. */
     final @Nullable Object takeIn(@Nullable Object value) {
         Changes changes = guard.watched();
-        if (changes == null || Layout.isFrozen(value)) {
+        if (changes == null || !guard.log.isSaving() || Layout.isFrozen(value)) {
             return value;
         }
         if (changes.takesTooMany()) {
@@ -68,8 +68,10 @@ abstract class Watcher {
 
     /** Saves the collection with all of its elements. The command can then do anything with it. */
     final void beforeUnknownMethod() {
-        if (isActive()) {
+        if (isSaving()) {
             guard.log.expose(guard.target, guard.origin);
+        } else {
+            saveContent();
         }
     }
 
