@@ -72,7 +72,7 @@ abstract class CollectionWatcher extends Watcher {
     @Precedes("parallelStream")
     final void beforeOtherThreads() {
         if (guard.log.isRunningHere() && guard.log.isSaving()) {
-            guard.log.giveUpFacades();
+            guard.log.saved.giveUpFacades();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftify.replication.undo;
 
+import java.lang.reflect.Modifier;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.bytecode.Escapes;
 import io.raftify.replication.encoding.containers.ContainerKind;
@@ -56,6 +57,7 @@ final class OwnCollections {
     }
 
     private final UndoLog log;
+    private final boolean setsFinalFields = ClassModel.finalFieldWarning() == null;
 
     /** By the collection, and by its wrapper if it has one. */
     private final IdentityHashMap<Object, Guard> guards = new IdentityHashMap<>();
@@ -74,10 +76,15 @@ final class OwnCollections {
         return ClassUtils.getUserClass(bean).getSimpleName() + "." + field.getName();
     }
 
+    /** Whether this JVM lets a facade take the place of the field's value. */
+    boolean canReplace(Field field) {
+        return setsFinalFields || !Modifier.isFinal(field.getModifiers());
+    }
+
     /** See {@link UndoLog#guard}. */
     void guard(Object bean, List<Method> ran) {
         List<Field> candidates = stateFieldsOf(bean).stream()
-                .filter(field -> log.canReplace(field) && field.getType() != KeySetView.class)
+                .filter(field -> canReplace(field) && field.getType() != KeySetView.class)
                 .filter(field -> collectionIn(Layout.read(field, bean)) != null)
                 .toList();
         if (candidates.isEmpty()) {

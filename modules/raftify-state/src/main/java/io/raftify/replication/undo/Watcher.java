@@ -27,7 +27,7 @@ abstract class Watcher {
 
     /** Precedes each moment at which the command gets an element. Returns what it gets. */
     final @Nullable Object handOut(@Nullable Object element) {
-        return isSaving() ? guard.log.handOut(element, guard.origin) : element;
+        return isSaving() ? guard.log.saved.handOut(element, guard.origin) : element;
     }
 
     /** Takes an unmodifiable entry, which the map may have lost. */
@@ -55,7 +55,7 @@ abstract class Watcher {
             beforeUnknownMethod();
             return value;
         }
-        return guard.log.takeIn(value);
+        return guard.log.saved.takeIn(value);
     }
 
     /** Saves the references that the collection holds, for a write that has no cheap inverse. */
@@ -69,7 +69,7 @@ abstract class Watcher {
     /** Saves the collection with all of its elements. The command can then do anything with it. */
     final void beforeUnknownMethod() {
         if (isSaving()) {
-            guard.log.expose(guard.target, guard.origin);
+            guard.log.saved.expose(guard.target, guard.origin);
         } else {
             saveContent();
         }
