@@ -3,6 +3,9 @@ package io.raftify.replication.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
 import io.raftify.replication.CompiledApp;
 import io.raftify.replication.encoding.schema.StateSchema;
 import io.raftify.replication.encoding.schema.WrittenForms;
@@ -154,10 +157,16 @@ class LargeModelTests {
                     @ReplicatedQuery public int count() { return all.size(); }
                 }
                 """));
-        app.run(app.context("B0", "B1"), "B0", member -> {
-            assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
-            assertThat(member.call("count")).isEqualTo(0);
-            assertThat(output).contains("has more than 256 mutable types");
-        });
+        Logger analysis = (Logger) LoggerFactory.getLogger("io.raftify.replication.atomic");
+        analysis.setLevel(Level.DEBUG);
+        try {
+            app.run(app.context("B0", "B1"), "B0", member -> {
+                assertThatThrownBy(() -> member.call("fail")).hasMessage("undone");
+                assertThat(member.call("count")).isEqualTo(0);
+                assertThat(output).contains("has more than 256 mutable types");
+            });
+        } finally {
+            analysis.setLevel(null);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.raftify.replication.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftify.annotation.IdempotencyKey;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import org.jspecify.annotations.NullMarked;
@@ -51,7 +52,7 @@ class MemberRulesTests {
         private long[] balances = {10};
 
         @ReplicatedCommand(value = "withdraw", atomic = true)
-        public long withdraw(long amount) {
+        public long withdraw(@IdempotencyKey String key, long amount) {
             balances[0] -= amount;
             if (balances[0] < 0) {
                 throw new Overdrawn(balances);
@@ -78,10 +79,13 @@ class MemberRulesTests {
     @Test
     void anExceptionIsSerializedBeforeTheRollback() {
         Member.run(Balances.class, member -> {
-            assertThatExceptionOfType(Overdrawn.class)
-                    .isThrownBy(() -> member.bean().withdraw(15))
-                    .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
-            assertThat(member.bean().withdraw(1)).isEqualTo(9);
+            // The retry gets the stored outcome, and the first call a copy of the exception itself.
+            for (int call = 0; call < 2; call++) {
+                assertThatExceptionOfType(Overdrawn.class)
+                        .isThrownBy(() -> member.bean().withdraw("first", 15))
+                        .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
+            }
+            assertThat(member.bean().withdraw("second", 1)).isEqualTo(9);
         });
     }
 }
