@@ -3,7 +3,9 @@ package io.raftify.replication.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftify.annotation.IdempotencyKey;
+import io.raftify.member.common.FormatLevel;
+import io.raftify.replication.outcome.BusinessExceptions;
+import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import org.jspecify.annotations.NullMarked;
@@ -52,7 +54,7 @@ class MemberRulesTests {
         private long[] balances = {10};
 
         @ReplicatedCommand(value = "withdraw", atomic = true)
-        public long withdraw(@IdempotencyKey String key, long amount) {
+        public long withdraw(long amount) {
             balances[0] -= amount;
             if (balances[0] < 0) {
                 throw new Overdrawn(balances);
@@ -79,13 +81,16 @@ class MemberRulesTests {
     @Test
     void anExceptionIsSerializedBeforeTheRollback() {
         Member.run(Balances.class, member -> {
-            // The retry gets the stored outcome, and the first call a copy of the exception itself.
-            for (int call = 0; call < 2; call++) {
-                assertThatExceptionOfType(Overdrawn.class)
-                        .isThrownBy(() -> member.bean().withdraw("first", 15))
-                        .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
-            }
-            assertThat(member.bean().withdraw("second", 1)).isEqualTo(9);
+            assertThatExceptionOfType(Overdrawn.class)
+                    .isThrownBy(() -> member.bean().withdraw(15))
+                    .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
+
+            // No caller waits for this entry, as on a follower, so nothing has copied the exception.
+            byte[] outcome = member.node().arrives(member.node().entries().get(0)).join();
+
+            assertThat(CommandOutcome.parseFrom(outcome).getException())
+                    .isEqualTo(BusinessExceptions.write(new Overdrawn(new long[] {-5}), FormatLevel.HIGHEST));
+            assertThat(member.bean().withdraw(1)).isEqualTo(9);
         });
     }
 }
