@@ -313,8 +313,9 @@ public final class ApplicationAnalysis {
     }
 
     /**
-     * The commands and timers that state no {@code atomic}, and whose outcome the rollback by default may change. Each can write and then
-     * fail on purpose, or is a timer that can schedule its own task. The value is a clause with the reason, such as {@code it can write
+     * The commands and timers whose outcome format level 5 may change. One that states no {@code atomic} is listed if it can write and then
+     * fail on purpose, call a command that keeps its changes, or schedule its own task, also through other timers. Any atomic one is listed
+     * if it catches an exception of another command that then fails it. The value is a clause with the reason, such as {@code it can write
      * at Bank.java:12 and then fail on purpose at Bank.java:14}. The commands of raftify's own beans are never listed.
      */
     public Map<Method, String> keptChanges() {

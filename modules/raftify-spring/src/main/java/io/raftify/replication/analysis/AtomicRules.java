@@ -63,7 +63,7 @@ record AtomicRules(List<Finding> findings, Map<Method, String> keptChanges, Inne
         reach.sites().forEach(new FacadeRule(reach, writes, findings)::check);
         return new AtomicRules(
                 found,
-                new KeptChanges(reach, summaries).among(commands),
-                InnerCommands.of(reach, commands, writes, nested, complete));
+                new KeptChanges(reach, summaries, nested).among(commands),
+                InnerCommands.of(reach, commands, writes, summaries, nested, complete));
     }
 }

@@ -17,13 +17,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** Finds the lambdas, method references and anonymous objects that a value can be, or that it can run as a stream does. */
 @NullMarked
-record Callbacks(Reach reach) {
+final class Callbacks {
 
     /** A callback that was passed on through more lambdas than this is no longer followed. It bounds the work for a recursion. */
     private static final int MAX_NESTING = 5;
@@ -48,6 +52,66 @@ record Callbacks(Reach reach) {
     /** @param stage the call that has added the callback to a stream; null if it is in none */
     record Closure(
             Site creation, Invocation creator, @Nullable Call stage) {}
+
+    private static final Pattern STORES = Pattern.compile("<init>|(of|add|put|set|offer|push|singleton|entry|completed)\\w*");
+
+    private final Reach reach;
+
+    /** The lambdas that can run far from their creation, by the internal name of their interface. */
+    private final MultiValueMap<String, Closure> escaping = new LinkedMultiValueMap<>();
+
+    Callbacks(Reach reach) {
+        this.reach = reach;
+        reach.calls()
+                .filter(call -> isLambda(call) && escapes(call))
+                .forEach(lambda -> escaping.add(
+                        Type.getReturnType(((InvokeDynamicInsnNode) lambda.instruction()).desc)
+                                .getInternalName(),
+                        closureOf(lambda)));
+    }
+
+    /** A lambda stays in its statement if the JDK takes it, and does not store it. */
+    private static boolean escapes(Call lambda) {
+        return lambda.code()
+                .calls()
+                .filter(user -> user.owner().startsWith("java/"))
+                .filter(user -> user.passed().stream().anyMatch(value -> value.insns.contains(lambda.instruction())))
+                .allMatch(user -> STORES.matcher(user.name()).matches());
+    }
+
+    private static Closure closureOf(Site lambda) {
+        return new Closure(lambda, new Invocation(lambda.code(), Object.class, Map.of()), null);
+    }
+
+    /** The lambdas that a call may run if the origin of its receiver is unknown. */
+    List<Closure> mayImplement(Call call) {
+        return escaping.getOrDefault(call.owner(), List.of()).stream()
+                .filter(callback -> implementsCall(callback, call))
+                .toList();
+    }
+
+    /**
+     * The lambdas that a call may pass as arguments of unknown origin.
+     *
+     * @param known the positions of the arguments whose origin is known
+     */
+    List<Closure> mayBePassedBy(Call call, Set<Integer> known) {
+        Type[] types = Type.getArgumentTypes(call.descriptor());
+        int first = call.isStatic() ? 0 : 1;
+        return IntStream.range(0, types.length)
+                .filter(i -> !known.contains(first + i) && escaping.containsKey(types[i].getInternalName()))
+                .filter(i -> !reach.sources(call.passed().get(i)).allMatch(Callbacks::isOfTheJdk))
+                .mapToObj(i -> escaping.getOrDefault(types[i].getInternalName(), List.of()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Whether the value is a function such as {@code Function.identity()}. */
+    private static boolean isOfTheJdk(Site source) {
+        return source instanceof Call factory
+                && factory.owner().startsWith("java/")
+                && factory.arguments().isEmpty();
+    }
 
     static boolean isLambda(Site site) {
         return site.instruction() instanceof InvokeDynamicInsnNode dynamic
@@ -144,7 +208,7 @@ record Callbacks(Reach reach) {
                 .filter(CallGraph.Callback.class::isInstance)
                 .flatMap(node -> reach.sitesOf(node).stream())
                 .filter(Callbacks::isLambda)
-                .map(lambda -> new Closure(lambda, new Invocation(lambda.code(), Object.class, Map.of()), null));
+                .map(Callbacks::closureOf);
     }
 
     /** Kotlin keeps a function reference that captures nothing in a static field. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ final class ControlFlow {
     /** For each source of a value that is tested or returned, all sources of that value. */
     private final Map<AbstractInsnNode, Set<AbstractInsnNode>> tested = new HashMap<>();
 
-    private final Map<Path, Lines> paths = new HashMap<>();
+    private final Map<Path, Lines> paths = new LinkedHashMap<>();
     private final Deque<Path> pending = new ArrayDeque<>();
     private final Map<Ending, Lines> endings = new LinkedHashMap<>();
 
@@ -79,10 +80,29 @@ final class ControlFlow {
             }
         }
         add(new Path(method.sites().get(0).instruction(), Written.NOTHING, null, null), Lines.NONE);
-        for (Path path = pending.poll(); path != null; path = pending.poll()) {
+        while (!pending.isEmpty()) {
+            Path path = pending.remove();
             advance(path, paths.getOrDefault(path, Lines.NONE));
+            if (pending.isEmpty() && method.hasHandlers()) {
+                enterOtherHandlers();
+            }
         }
         return new Summary(endings);
+    }
+
+    /** If no known exception leads to a catch, each instruction in its range does. */
+    private void enterOtherHandlers() {
+        Set<AbstractInsnNode> reached = paths.keySet().stream().map(Path::next).collect(Collectors.toSet());
+        new LinkedHashMap<>(paths).forEach((path, lines) -> method.handlersAround(path.next())
+                .filter(block -> block.type != null && !reached.contains(block.handler))
+                .forEach(block -> {
+                    Class<?> taken = Catches.typeOf(block, method, reach);
+                    if (taken != Throwable.class) {
+                        Caught caught = new Caught(new Failure(taken, false, false, false), true);
+                        Lines place = new Lines(lines.write(), siteFrom(block.handler));
+                        add(new Path(block.handler, path.written(), null, caught), place);
+                    }
+                }));
     }
 
     private static @Nullable SourceValue testedBy(Site site) {

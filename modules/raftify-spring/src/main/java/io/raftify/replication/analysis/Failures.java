@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -108,6 +110,22 @@ final class Failures {
     /** Whether the library's method neither fails nor runs a callback in ordinary use. */
     static boolean isHarmless(Call call) {
         return call.is(CANNOT_FAIL);
+    }
+
+    /** The failures of the application's code that the call can run, if that code is unknown. */
+    static Summary ofUnknownCode(Call call) {
+        return Summary.failing(new Failure(Throwable.class, false, true, false), call);
+    }
+
+    /** The instructions that yield the exception which the site throws, supplies or puts into a future. */
+    Stream<Site> creationsFor(Site site) {
+        if (site.opcode() == Opcodes.ATHROW) {
+            return creations(reach.sources(site.operand(0)));
+        }
+        boolean takesException = site instanceof Call call
+                && !call.passed().isEmpty()
+                && (call.name().equals("orElseThrow") || call.is(FAILS_FUTURE));
+        return takesException ? creations(reach.sources(((Call) site).passed().get(0))) : Stream.empty();
     }
 
     /** The failures of an instruction that is no call. */
@@ -201,9 +219,13 @@ final class Failures {
             return List.of(
                     accident(NullPointerException.class),
                     accident(IndexOutOfBoundsException.class),
-                    accident(NoSuchElementException.class));
+                    accident(NoSuchElementException.class),
+                    accident(UnsupportedOperationException.class));
         }
         List<Failure> failures = new ArrayList<>(List.of(new Failure(RuntimeException.class, false, false, false)));
+        if (called.owner() == CompletableFuture.class && call.name().matches("join|getNow")) {
+            failures.add(accident(CompletionException.class));
+        }
         Classes.hierarchy(called.owner())
                 .flatMap(type -> Classes.declared(type, call.name() + call.descriptor()))
                 .limit(1)
@@ -218,13 +240,17 @@ final class Failures {
 
     /** @param sources of an exception, or of a lambda that supplies one */
     private Summary thrown(Stream<Site> sources, Site site) {
-        Summary thrown = Walk.stream(sources, this::resultsOf)
-                .filter(source -> resultsOf(source).findAny().isEmpty())
+        Summary thrown = creations(sources)
                 .map(source -> Summary.failing(failureFrom(source), site))
                 .reduce(Summary.NEVER, Summary::or);
         return thrown.endings().isEmpty()
                 ? Summary.failing(new Failure(Throwable.class, false, true, false), site)
                 : thrown;
+    }
+
+    private Stream<Site> creations(Stream<Site> sources) {
+        return Walk.stream(sources, this::resultsOf)
+                .filter(source -> resultsOf(source).findAny().isEmpty());
     }
 
     private Stream<Site> resultsOf(Site source) {

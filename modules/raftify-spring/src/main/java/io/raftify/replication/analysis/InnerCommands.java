@@ -4,13 +4,13 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.replication.analysis.CallGraph.Body;
 import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.Summary.Lines;
-import io.raftify.replication.bytecode.ApplicationCode;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,31 +25,35 @@ import org.jspecify.annotations.Nullable;
 public final class InnerCommands {
 
     /** For an application whose code was not read. Every exception may then follow a write. */
-    public static final InnerCommands UNREAD = new InnerCommands(null, Map.of());
+    public static final InnerCommands UNREAD = new InnerCommands(null, null, Map.of());
 
     /** A command of one class of beans. */
     public record Key(Class<?> bean, Method method) {}
 
     /**
      * @param failureAfterWrite describes how the command can fail on purpose after a write; null if it cannot
+     * @param reviewed whether each of its exceptions on purpose may be caught
+     * @param joinsAfterWrite whether it can wait for a future after a write
      * @param excused the inner commands for which {@code @Deterministic} accepts such a failure, if this is the outermost command
      */
-    private record Facts(boolean mayWrite, @Nullable String failureAfterWrite, Set<Key> excused) {}
+    private record Facts(boolean mayWrite, @Nullable String failureAfterWrite, boolean reviewed, boolean joinsAfterWrite, Set<Key> excused) {}
 
     /** The commands that a bean inherits from raftify check first. */
-    private static final Facts OF_RAFTIFY = new Facts(true, null, Set.of());
+    private static final Facts OF_RAFTIFY = new Facts(true, null, true, true, Set.of());
 
     private final @Nullable ThrownOnPurpose onPurpose;
+    private final @Nullable UnseenCode unseen;
     private final Map<Key, Facts> facts;
 
-    private InnerCommands(@Nullable ThrownOnPurpose onPurpose, Map<Key, Facts> facts) {
+    private InnerCommands(@Nullable ThrownOnPurpose onPurpose, @Nullable UnseenCode unseen, Map<Key, Facts> facts) {
+        this.unseen = unseen;
         this.onPurpose = onPurpose;
         this.facts = facts;
     }
 
     /** @param complete whether the analysis has read all code that commands can run */
     static InnerCommands of(
-            Reach reach, List<Command> commands, StateWrites writes, NestedAtomicRule rule, boolean complete) {
+            Reach reach, List<Command> commands, StateWrites writes, Summaries summaries, NestedAtomicRule rule, boolean complete) {
         Set<Node> writers =
                 reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
         boolean hasExcuses = reach.sites().map(Site::code).distinct().anyMatch(InnerCommands::isExcused);
@@ -59,22 +63,25 @@ public final class InnerCommands {
             Summary summary = rule.summaryOf(command);
             boolean mayWrite =
                     !complete || summary.write().isPresent() || bodies.stream().anyMatch(writers::contains);
+            boolean reviewed = bodies.stream().map(reach::code).anyMatch(InnerCommands::isExcused);
             Optional<String> failure = bodies.isEmpty()
                     ? Optional.of("its code could not be analyzed")
                     : summary.failureAfterWrite()
-                            .filter(unused -> bodies.stream().map(reach::code).noneMatch(InnerCommands::isExcused))
+                            .filter(unused -> !reviewed)
                             .map(Lines::describe);
             Set<Key> excused = hasExcuses
                     ? rule.excusedIn(command).stream().map(InnerCommands::keyOf).collect(Collectors.toSet())
                     : Set.of();
-            facts.put(keyOf(command), new Facts(mayWrite || bodies.isEmpty(), failure.orElse(null), excused));
+            boolean joins = summary.find(InnerCommands::joinsAfterWrite).isPresent();
+            facts.put(keyOf(command), new Facts(mayWrite || bodies.isEmpty(), failure.orElse(null), reviewed, joins, excused));
         }
-        Set<String> generatedChecks = reach.calls()
-                .filter(Failures::isGeneratedNullCheck)
-                .map(ThrownOnPurpose::keyOf)
-                .collect(Collectors.toSet());
-        ApplicationCode code = reach.applicationCode();
-        return new InnerCommands(new ThrownOnPurpose(code, generatedChecks), facts);
+        return new InnerCommands(ThrownOnPurpose.of(reach), UnseenCode.of(reach, summaries), facts);
+    }
+
+    private static boolean joinsAfterWrite(Summary.Ending ending) {
+        return ending.written() == Summary.Written.STATE
+                && ending.failure() != null
+                && ending.failure().type() == CompletionException.class;
     }
 
     private static boolean isExcused(Code method) {
@@ -91,17 +98,27 @@ public final class InnerCommands {
      * @param outermost the command of the log entry
      */
     public Optional<String> mayHaveLeftChanges(Key outermost, Key inner, Throwable thrown) {
-        if (onPurpose == null) {
+        if (onPurpose == null || unseen == null) {
             return Optional.of("its code could not be analyzed");
         }
         Facts known = facts.getOrDefault(inner, OF_RAFTIFY);
         if (!known.mayWrite()) {
             return Optional.empty();
         }
-        if (!onPurpose.test(thrown, inner.method().getDeclaringClass())) {
+        Throwable cause = thrown instanceof CompletionException && !known.joinsAfterWrite() ? thrown.getCause() : null;
+        Throwable refusal = cause != null ? cause : thrown;
+        if (!onPurpose.test(refusal, inner.method().getDeclaringClass())) {
             return Optional.of("it can write, and has not thrown that exception on purpose");
         }
-        boolean excused = facts.getOrDefault(outermost, OF_RAFTIFY).excused().contains(inner);
-        return excused ? Optional.empty() : Optional.ofNullable(known.failureAfterWrite());
+        if (facts.getOrDefault(outermost, OF_RAFTIFY).excused().contains(inner)) {
+            return Optional.empty();
+        }
+        if (known.failureAfterWrite() == null
+                && !known.reviewed()
+                && unseen.hasThrown(refusal, inner.method())) {
+            return Optional.of(
+                    "it can write, and the exception is from a method that a library has called, such as compareTo");
+        }
+        return Optional.ofNullable(known.failureAfterWrite());
     }
 }

@@ -12,6 +12,7 @@ import io.raftify.replication.analysis.Summary.Lines;
 import io.raftify.replication.analysis.Summary.Written;
 import io.raftify.replication.bytecode.Classes;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -86,6 +87,55 @@ final class NestedAtomicRule {
         }
         excused.removeAll(caught);
         return excused;
+    }
+
+    /** Says how format level 5 changes the outcome of a command through the commands that it calls, with one clause for each cause. */
+    List<String> changesAtLevel5(Command outer) {
+        Map<Cause, String> clauses = new EnumMap<>(Cause.class);
+        for (Step step : paths.allFrom(outer.entry())) {
+            Site call = step.from();
+            if (call == null) {
+                continue;
+            }
+            for (Command inner : commandsAt(step)) {
+                if (outer.atomicity() == Atomicity.DEFAULT
+                        && inner.atomicity() == Atomicity.KEEPS
+                        && summaryOf(inner).write().isPresent()) {
+                    clauses.putIfAbsent(
+                            Cause.NESTED_KEEPING,
+                            "its rollback would undo the changes of " + inner.describe()
+                                    + ", which states atomic = false and is called at " + call.place());
+                }
+                if (!step.caught().isEmpty()) {
+                    changedCatch(outer, inner, step, call)
+                            .ifPresent(clause -> clauses.putIfAbsent(Cause.CAUGHT_AFTER_WRITE, clause));
+                }
+            }
+        }
+        return List.copyOf(clauses.values());
+    }
+
+    private Optional<String> changedCatch(Command outer, Command inner, Step step, Site call) {
+        Summary summary = summaryOf(inner);
+        boolean excused = step.excused()
+                || CommandPaths.bodiesOf(inner.entry(), reach)
+                        .anyMatch(body -> reach.code(body).isReviewedByName(Deterministic.Kind.ATOMIC));
+        boolean half = !excused && summary.failureAfterWrite().isPresent();
+        String clause = "it catches an exception of " + inner.describe() + ", called at " + call.place();
+        if (isOnThis(call, inner)) {
+            boolean listed = half
+                    && outer.atomicity() == Atomicity.DEFAULT
+                    && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, step.caught()));
+            return listed ? Optional.of(clause + ", which can fail after a write") : Optional.empty();
+        }
+        if (summary.write().isEmpty()) {
+            return Optional.empty();
+        }
+        return summary.find(ending -> ending.failure() != null
+                        && (half || !ending.failsOnPurpose())
+                        && isTaken(ending.failure(), step.caught()))
+                .map(lines -> clause + ", and at level 5 an exception from " + Lines.placeOf(lines.failure())
+                        + " fails it despite the catch");
     }
 
     Summary summaryOf(Command inner) {

@@ -3,6 +3,7 @@ package io.raftify.replication.analysis;
 import io.raftify.annotation.Derived;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.FieldInsnNode;
+import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Trace.Step;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.util.ReflectionUtils;
 
 /** Finds the long-lived fields that an object is a part of. An object that the code has just created or copied has none. */
 @NullMarked
@@ -51,11 +53,19 @@ final class Ownership {
                     + "(get|find|row|column|values|entries|asMap|inverse|path|with)"
                     + "|kotlin/collections/\\w+ (find|elementAt|(max|min)\\w*)\\(");
 
+    private static final Pattern HAS_FALLBACK =
+            Pattern.compile("java/util/\\S+ (orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
+    private static final Pattern CREATES_RESULT = Pattern.compile("\\S+ (collect|clone)\\(");
+    private static final Pattern GROUPS = Pattern.compile("java/util/stream/Collectors (grouping|partitioning)By");
+
     private final Reach reach;
     private final Predicate<Field> isRoot;
     private final Trace trace;
     private final Set<Field> roots = new LinkedHashSet<>();
     private final List<Step> arguments = new ArrayList<>();
+    private final List<Step> fieldReads = new ArrayList<>();
+    private final List<Step> containers = new ArrayList<>();
+    private boolean lost;
     private boolean captured;
     private boolean indirect;
 
@@ -83,6 +93,19 @@ final class Ownership {
         return arguments;
     }
 
+    /** The fields below the roots through which the trace has passed. */
+    List<Step> fieldReads() {
+        return fieldReads;
+    }
+
+    /** Whether the object can only be a new one or a part of {@link #arguments()}. It needs a trace that stays in its method. */
+    boolean isNewOrArgument() {
+        return roots.isEmpty()
+                && !lost
+                && !trace.exceedsBounds()
+                && containers.stream().noneMatch(this::mayHaveOtherContent);
+    }
+
     /** Whether a library passes the elements of the call's first argument to a callback. */
     static boolean passesElements(Call call) {
         return !call.arguments().isEmpty() && !call.is(PASSES_NO_ELEMENT);
@@ -90,7 +113,7 @@ final class Ownership {
 
     /** The path from a container, given the path from one of its elements. */
     static List<String> fromContainer(List<String> path) {
-        return within(ELEMENT, path);
+        return Trace.prepend(ELEMENT, path);
     }
 
     /** Whether the object may be one that a lambda captured when its bean was created. */
@@ -110,7 +133,10 @@ final class Ownership {
             if (site.opcode() == Opcodes.GETSTATIC || isRoot.test(field)) {
                 roots.add(field);
             } else if (!field.isAnnotationPresent(Derived.class)) {
+                fieldReads.add(step);
                 trace.add(site.operand(0), within(field.getName(), step.path()), step.calls());
+            } else {
+                lost = true;
             }
         } else if (site.opcode() == Opcodes.AALOAD) {
             trace.add(site.operand(1), within(ELEMENT, step.path()), step.calls());
@@ -127,9 +153,14 @@ final class Ownership {
             }
         } else if (site instanceof Call call) {
             followLibrary(call, step);
+            if (trace.staysInMethod()) {
+                followOperands(call, step);
+            }
         } else if (site.opcode() == Opcodes.NEW || site.opcode() == Opcodes.NEWARRAY) {
             captured |= reach.isOutside(site);
             followContent(step);
+        } else {
+            lost |= site.opcode() != Opcodes.ACONST_NULL;
         }
     }
 
@@ -146,6 +177,8 @@ final class Ownership {
                         }
                     } else if (user.owner().startsWith("java/") && !user.is(PASSES_NO_ELEMENT)) {
                         trace.add(user.receiver(), within(ELEMENT, step.path()), Trace.rest(step.calls()));
+                    } else {
+                        lost = true;
                     }
                 });
     }
@@ -188,6 +221,105 @@ final class Ownership {
         }
     }
 
+    /** A library's result may come from any of its operands, unless the method is known better. */
+    private void followOperands(Call call, Step step) {
+        List<String> path = step.path();
+        if (call.isLater()) {
+            followResultOf(call, path, step.calls());
+            return;
+        }
+        if (!call.owner().startsWith("java/") && !reach.bodies(call).isEmpty()) {
+            return;
+        }
+        if (!path.isEmpty()) {
+            containers.add(step);
+        }
+        if (call.is(HAS_FALLBACK)) {
+            trace.add(call.passed().get(call.passed().size() - 1), path, step.calls());
+        } else if (call.is(MAPS) && !path.isEmpty()) {
+            List<Site> functions =
+                    call.passed().stream().flatMap(reach::sources).toList();
+            if (!functions.stream().allMatch(each -> each instanceof Call lambda && isFollowed(lambda))) {
+                lost = true;
+                call.arguments().forEach(operand -> trace.add(operand, path, step.calls()));
+            }
+        } else if (!isKnown(call, path)) {
+            lost |= !(path.isEmpty() && call.name().equals("clone"));
+            if (mayYieldOperand(call, path)) {
+                call.arguments().forEach(operand -> trace.add(operand, within(ELEMENT, path), step.calls()));
+            }
+        }
+    }
+
+    private void followResultOf(Call lambda, List<String> path, List<Call> calls) {
+        if (isFollowed(lambda)) {
+            trace.addResults(lambda, path, calls);
+        } else {
+            lost = true;
+            lambda.arguments().forEach(operand -> trace.add(operand, within(ELEMENT, path), calls));
+        }
+    }
+
+    private boolean isFollowed(Call lambda) {
+        return lambda.isLater()
+                && (lambda.name().equals("<init>")
+                        || (!lambda.owner().startsWith("java/")
+                                && !reach.bodies(lambda).isEmpty()));
+    }
+
+    /** Whether {@link #followLibrary} finds all origins of the result. */
+    private boolean isKnown(Call call, List<String> path) {
+        if (call.is(SAME) || call.is(GETS_PART) || call.is(CASTS)) {
+            return true;
+        }
+        if (call.is(GETS_ELEMENT)) {
+            return !call.owner().startsWith("java/util/function/");
+        }
+        // Collections.max returns an element, and Stream.max a container.
+        return !path.isEmpty()
+                && ((call.is(COPIES) && !returnsAnyObject(call))
+                        || call.is(WRAPS)
+                        || callsPassedTo(call).anyMatch(collector -> collector.is(COLLECTS)));
+    }
+
+    /** A result with a specific type is a new container or a value. The groups of a collector are new too. */
+    private boolean mayYieldOperand(Call call, List<String> path) {
+        if (path.isEmpty()) {
+            return returnsAnyObject(call) && !call.is(CREATES_RESULT);
+        }
+        return path.size() > 1 || callsPassedTo(call).noneMatch(collector -> collector.is(GROUPS));
+    }
+
+    private static boolean returnsAnyObject(Call call) {
+        return call.descriptor().endsWith(")Ljava/lang/Object;");
+    }
+
+    /** Whether code that the trace has not followed can put the traced object into the container. */
+    private boolean mayHaveOtherContent(Step container) {
+        Site site = container.site();
+        String part = container.path().get(0);
+        if (site.instruction() instanceof TypeInsnNode created && !part.equals(ELEMENT)) {
+            return reach.load(site.code(), created.desc).stream()
+                    .flatMap(type -> Stream.ofNullable(ReflectionUtils.findField(type, part)))
+                    .flatMap(field -> reach.writes(field).stream())
+                    .map(Site::code)
+                    .anyMatch(writer -> site.callsOnResult()
+                            .noneMatch(call -> reach.targets(call).contains(writer)));
+        }
+        boolean isNew = site.opcode() == Opcodes.NEW;
+        boolean isPassedOn = site.code()
+                .calls()
+                .filter(user -> user.isLater() || !user.owner().startsWith("java/") || user.name().equals("addAll"))
+                .flatMap(user -> (user.isLater() ? user.arguments() : user.passed()).stream())
+                .anyMatch(value -> value.insns.contains(site.instruction()));
+        return isPassedOn
+                || (isNew && (!container.calls().isEmpty() || container.path().size() > 1))
+                || site.callsOnResult()
+                        .anyMatch(user -> WriteRule.changesFirstArgument(user)
+                                && !user.name().matches("sort|remove\\w*")
+                                && !(isNew && user.is(ADDS)));
+    }
+
     private boolean isFollowedCast(Call call) {
         return reach.isExtended() && call.is(CASTS);
     }
@@ -206,6 +338,7 @@ final class Ownership {
             return;
         }
         indirect = true;
+        containers.add(created);
         created.site().callsOnResult().forEach(call -> {
             if (call.is(ADDS) && !call.passed().isEmpty()) {
                 boolean all = call.name().equals("<init>") || call.name().endsWith("All");

@@ -1,6 +1,7 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.CallGraph.Signature;
@@ -8,6 +9,7 @@ import io.raftify.replication.analysis.Summary.Argument;
 import io.raftify.replication.analysis.Summary.Target;
 import io.raftify.replication.analysis.Summary.Written;
 import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Walk;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,9 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds what one instruction writes, of all that a rollback undoes. An object that the code has just created does not count. */
+/**
+ * Finds what one instruction writes, of all that a rollback undoes. An object of a class that the state has counts as a part of the state,
+ * unless the command has provably created it or received it as a copy.
+ */
 @NullMarked
 final class StateWrites {
 
@@ -41,6 +48,23 @@ final class StateWrites {
                     + "|java/util/concurrent/CompletableFuture (completed|failed)|\\S+/(Log|Logger) |kotlin/jvm/internal/Intrinsics "
                     + "|(java/util/(?!function/)\\S+|io/raftify/replication/StoredMap) (get|getOrDefault|getKey|getValue|contains\\w*"
                     + "|size|isEmpty|iterator|hasNext|next|stream|values|keySet|entrySet|of|copyOf)\\(");
+
+    /** The last part of a path that leads to an object of a class that the state has. */
+    private static final String ENTITY = "<entity>";
+
+    /** The code of these libraries changes an argument only in the methods that are listed here or in {@link WriteRule}. */
+    private static final Pattern KNOWN_LIBRARY = Pattern.compile("java/|kotlin/|io/raftify/");
+
+    private static final Pattern FILLS_FIRST = Pattern.compile(
+            "java/util/(Collections (copy|replaceAll)|Arrays (setAll|parallel\\w+)|BitSet (and|andNot|or|xor))\\("
+                    + "|java/lang/StringBu\\w+ reverse|java/util/\\w*Calendar roll|java/nio/\\w+Buffer put|java/lang/reflect/Array set");
+    private static final Pattern FILLS_SECOND = Pattern.compile(
+            "java/\\S+ (drainTo|(toArray|nextBytes|read\\w*|get)(?=\\(\\[))\\(|kotlin/collections/\\w+ (copyInto|toCollection|\\w+To)[($]");
+    private static final Pattern CONTAINER_TYPE =
+            Pattern.compile("\\[.*|java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Queue|Deque)|java/lang/Iterable");
+    private static final Pattern READING_NAME = Pattern.compile(
+            "<init>|(get|is|has|contains|to|as|of|copyOf|new|from|join|size|count|equals|hash|index|find|first|last|min|max|sum|format"
+                    + "|forEach|just|builder|write|union|intersection|difference|partition|concat|filter|transform|unmodifiable)([A-Z0-9]\\w*)?");
 
     private record Part(SourceValue object, List<String> path) {}
 
@@ -66,7 +90,8 @@ final class StateWrites {
             if (isRoot) {
                 return isState(field) ? Summary.writing(Set.of(Written.STATE), site) : Summary.RETURNS;
             }
-            return Summary.writing(targetsOf(site.receiver(), List.of()), site);
+            List<String> path = reach.state().isStored(field) ? List.of(ENTITY) : List.of();
+            return Summary.writing(targetsOf(site.receiver(), path), site);
         }
         return storesElement(site) ? Summary.writing(targetsOf(site.operand(2), List.of()), site) : Summary.RETURNS;
     }
@@ -79,7 +104,9 @@ final class StateWrites {
         } else if (WriteRule.changesFirstArgument(call)) {
             targets = operands.targetsOf(0, List.of());
         } else {
-            return Summary.RETURNS;
+            targets = new LinkedHashSet<>();
+            changedArguments(call).forEach(position -> targets.addAll(operands.targetsOf(position, List.of())));
+            return targets.isEmpty() ? Summary.RETURNS : Summary.writing(targets, call);
         }
         Summary write = Summary.writing(targets, call);
         if (call.name().equals("putIfAbsent")) {
@@ -88,6 +115,38 @@ final class StateWrites {
         return REPORTS_CHANGE.matcher(call.name()).matches()
                 ? write.withResult(true).or(Summary.RETURNS.withResult(false))
                 : write;
+    }
+
+    /** An unknown library may change each array or collection that it receives, and the receiver of a method without a result. */
+    private static IntStream changedArguments(Call call) {
+        if (call.name().equals("arraycopy")) {
+            return IntStream.of(2);
+        }
+        if (call.is(FILLS_FIRST)) {
+            return IntStream.of(0);
+        }
+        if (call.is(FILLS_SECOND)) {
+            return IntStream.range(1, Math.min(2, call.arguments().size()));
+        }
+        if (call.is(KNOWN_LIBRARY)
+                || call.is(ONLY_READS)
+                || READING_NAME.matcher(call.name()).matches()
+                || Failures.isAssertion(call.owner(), call.name())) {
+            return IntStream.empty();
+        }
+        Type[] types = Type.getArgumentTypes(call.descriptor());
+        int first = call.isStatic() ? 0 : 1;
+        return IntStream.range(0, call.arguments().size())
+                .filter(position -> position < first
+                        ? call.descriptor().endsWith(")V")
+                        : CONTAINER_TYPE
+                                .matcher(types[position - first].getInternalName())
+                                .matches());
+    }
+
+    /** What a write to a part of an object of unknown origin changes. */
+    static Set<Target> ofUnknownObject(List<String> path) {
+        return path.contains(ENTITY) ? Set.of(Written.STATE) : Set.of();
     }
 
     /** The values that a call receives. */
@@ -104,34 +163,81 @@ final class StateWrites {
     }
 
     private Set<Target> trace(SourceValue object, List<String> path) {
-        Ownership ownership = new Ownership(reach, Trace.inMethod(reach, object, path), this::isRoot);
-        if (ownership.roots().stream().anyMatch(this::isState)) {
+        boolean isEntity = path.contains(ENTITY);
+        Ownership ownership = new Ownership(reach, Trace.inMethod(reach, object, withoutEntity(path)), this::isRoot);
+        if (ownership.roots().stream().anyMatch(this::isState) || (isEntity && !ownership.isNewOrArgument())) {
             return Set.of(Written.STATE);
         }
-        Set<Target> targets = new LinkedHashSet<>();
-        for (Trace.Step step : ownership.arguments()) {
-            Code method = step.site().code();
-            int position = ((VarInsnNode) step.site().instruction()).var;
-            Argument part = new Argument(method, position, step.path());
-            Set<Argument> known = parts.computeIfAbsent(method, none -> new LinkedHashSet<>());
-            if (known.size() < MAX_PARTS) {
-                known.add(part);
+        Set<Target> targets = argumentsOf(ownership, isEntity);
+        if (!isEntity) {
+            Ownership holders = entitiesAround(ownership);
+            if (!holders.isNewOrArgument()) {
+                return Set.of(Written.STATE);
             }
-            targets.add(known.contains(part) ? part : new Argument(method, position, List.of()));
+            targets.addAll(argumentsOf(holders, true));
         }
         return targets;
     }
 
-    /** Whether a call in any command passes a part of the state as this argument. */
-    boolean mayBeState(Argument part) {
-        for (Call call : reach.callers(part.method())) {
-            Trace trace = new Trace(reach, new SourceValue(1));
-            trace.add(call.arguments().get(part.position()), part.path(), List.of());
-            if (new Ownership(reach, trace, this::isRoot).roots().stream().anyMatch(this::isState)) {
-                return true;
+    /** Traces the entities that hold a collection or an array. */
+    private Ownership entitiesAround(Ownership container) {
+        Trace trace = Trace.inMethod(reach, new SourceValue(1), List.of());
+        for (Trace.Step read : container.fieldReads()) {
+            Field field = reach.field(read.site());
+            if (field != null && reach.state().isStored(field)) {
+                trace.add(read.site().receiver(), List.of(), read.calls());
             }
         }
-        return false;
+        return new Ownership(reach, trace, this::isRoot);
+    }
+
+    private Set<Target> argumentsOf(Ownership ownership, boolean isEntity) {
+        List<String> end = isEntity ? List.of(ENTITY) : List.of();
+        Set<Target> targets = new LinkedHashSet<>();
+        for (Trace.Step step : ownership.arguments()) {
+            Code method = step.site().code();
+            int position = ((VarInsnNode) step.site().instruction()).var;
+            List<String> path =
+                    Stream.concat(step.path().stream(), end.stream()).toList();
+            Argument part = new Argument(method, position, path);
+            Set<Argument> known = parts.computeIfAbsent(method, none -> new LinkedHashSet<>());
+            if (known.size() < MAX_PARTS) {
+                known.add(part);
+            }
+            targets.add(known.contains(part) ? part : new Argument(method, position, end));
+        }
+        return targets;
+    }
+
+    private static List<String> withoutEntity(List<String> path) {
+        return path.contains(ENTITY) ? path.subList(0, path.size() - 1) : path;
+    }
+
+    /** Whether a call in any command may pass a part of the state as this argument. */
+    boolean mayBeState(Argument part) {
+        return Walk.<Target>stream(Stream.of(part), this::passedAs).anyMatch(target -> target == Written.STATE);
+    }
+
+    private Stream<Target> passedAs(Target target) {
+        return target instanceof Argument part
+                ? reach.callers(part.method()).stream().flatMap(call -> passedBy(call, part).stream())
+                : Stream.empty();
+    }
+
+    private Set<Target> passedBy(Call call, Argument part) {
+        boolean createsReceiver = call.isLater() && call.name().equals("<init>");
+        SourceValue value = call.arguments().get(part.position());
+        if (createsReceiver || !value.insns.isEmpty()) {
+            return targetsOf(value, part.path());
+        }
+        // The lambda receives the value from the call that takes the lambda.
+        return call.code()
+                .calls()
+                .filter(user -> user.passed().stream().anyMatch(each -> each.insns.contains(call.instruction())))
+                .findFirst()
+                .filter(user -> reach.bodies(user).isEmpty() && Ownership.passesElements(user))
+                .map(user -> targetsOf(user.arguments().get(0), Ownership.fromContainer(part.path())))
+                .orElseGet(() -> ofUnknownObject(part.path()));
     }
 
     /** Whether the object may be a part of the state, in any command that runs its method. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * unless they pass different callbacks to it.
  *
  * <p>A callback runs where the code invokes it or passes it to a library. One that is stored or returned is taken to run there.
+ * A callback of unknown origin may be any lambda that the application stores or passes on.
  */
 @NullMarked
 final class Summaries {
@@ -48,7 +50,15 @@ final class Summaries {
     /** A call on one of these types would otherwise lead to every collection, iterator or {@code equals} of the application. */
     private static final Pattern COMMON_TYPE = Pattern.compile("java/(lang/(Object|Iterable)|util/[\\w$]+) ");
 
+    /** With more candidates, a callback of unknown origin is taken to write and to fail on purpose. */
+    private static final int MAX_CANDIDATES = 32;
+
+    private static final Pattern USES_NATURAL_ORDER = Pattern.compile(
+            "java/util/(Collections|Arrays|\\w*List|stream/Stream) (sort|sorted|min|max|binarySearch)\\("
+                    + "|kotlin/collections/\\w+ (sort|sorted|(min|max)Or\\w+)\\(");
+
     private final Reach reach;
+    private final List<Code> naturalOrders;
     private final StateWrites writes;
     private final Failures failures;
     private final Callbacks callbacks;
@@ -73,6 +83,11 @@ final class Summaries {
         this.writes = writes;
         this.failures = new Failures(reach);
         this.callbacks = new Callbacks(reach);
+        this.naturalOrders = reach.sites()
+                .map(Site::code)
+                .distinct()
+                .filter(method -> method.signature().equals("compareTo(Ljava/lang/Object;)I"))
+                .toList();
         commands.forEach(command -> roots.addAll(invocationsOf(command)));
         for (int i = 0; i < roots.size(); i++) {
             var unused = summaryOf(roots.get(i));
@@ -98,6 +113,11 @@ final class Summaries {
         return of(command)
                 .mapTargets(target ->
                         Set.of(target instanceof Argument part && writes.mayBeState(part) ? Written.STATE : target));
+    }
+
+    /** The methods that the summaries cover. */
+    Stream<Code> methods() {
+        return latest.keySet().stream().map(Invocation::method);
     }
 
     private List<Invocation> invocationsOf(Signature command) {
@@ -184,9 +204,34 @@ final class Summaries {
             summary = summary.or(
                     invoked.isEmpty() ? ofTarget(call, current, operands) : ofBodies(call, current, operands));
         }
+        if (invoked.isEmpty() && call.isVirtual()) {
+            summary = summary.or(ofUnknownCallback(
+                    callbacks.mayImplement(call), call, (position, path) -> operands.targetsOf(position + 1, path)));
+        }
         if (Catches.returnsFuture(call) && Catches.losesFailure(call)) {
             return summary.filter(
                     ending -> ending.failure() == null || !ending.failure().inFuture());
+        }
+        return summary;
+    }
+
+    private Summary ofUnknownCallback(List<Closure> candidates, Call user, Operands parameters) {
+        if (candidates.size() > MAX_CANDIDATES) {
+            return Summary.writing(Set.of(Written.STATE), user).then(Summary.RETURNS.or(Failures.ofUnknownCode(user)));
+        }
+        Summary summary = Summary.NEVER;
+        for (Closure candidate : candidates) {
+            summary = summary.or(ofCallback(candidate, null, parameters));
+        }
+        return summary;
+    }
+
+    /** The failures of the application's {@code compareTo} methods. */
+    private Summary ofNaturalOrder() {
+        Summary summary = Summary.NEVER;
+        for (Code method : naturalOrders) {
+            summary = summary.or(calledWith(new Invocation(method, Object.class, Map.of()), (position, path) -> Set.of())
+                    .filter(Summary.Ending::failsOnPurpose));
         }
         return summary;
     }
@@ -256,7 +301,14 @@ final class Summaries {
     private Summary ofLibrary(Call call, Invocation current, Operands operands) {
         Summary write = writes.ofLibrary(call, operands);
         Summary runs = Summary.NEVER;
-        for (Set<Closure> passed : callbacks.passedBy(call, current).values()) {
+        Map<Integer, Set<Closure>> known = callbacks.passedBy(call, current);
+        if (known.isEmpty() && call.is(USES_NATURAL_ORDER)) {
+            runs = ofNaturalOrder();
+        }
+        if (!Failures.isHarmless(call)) {
+            runs = runs.or(ofUnknownCallback(callbacks.mayBePassedBy(call, known.keySet()), call, elementsOf(call)));
+        }
+        for (Set<Closure> passed : known.values()) {
             for (Closure callback : runsCallbacks(call) ? passed : Set.<Closure>of()) {
                 runs = runs.or(
                         ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
@@ -286,7 +338,7 @@ final class Summaries {
     private Operands elementsOf(@Nullable Call user) {
         return (position, path) -> user != null && Ownership.passesElements(user)
                 ? writes.targetsOf(user.arguments().get(0), Ownership.fromContainer(path))
-                : Set.of();
+                : StateWrites.ofUnknownObject(path);
     }
 
     /**

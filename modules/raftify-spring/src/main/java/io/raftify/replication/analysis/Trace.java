@@ -40,6 +40,7 @@ final class Trace {
     private final Set<Step> seen = new HashSet<>();
     private final Deque<Step> pending = new ArrayDeque<>();
     private boolean staysInMethod;
+    private boolean exceedsBounds;
 
     Trace(Reach reach, SourceValue value) {
         this(reach, value, site -> false);
@@ -62,6 +63,10 @@ final class Trace {
 
     boolean staysInMethod() {
         return staysInMethod;
+    }
+
+    boolean exceedsBounds() {
+        return exceedsBounds;
     }
 
     /** The fields that a value may come from, also through the first argument of the accepted calls. */
@@ -94,7 +99,9 @@ final class Trace {
 
     void add(SourceValue value, List<String> path, List<Call> calls) {
         reach.sources(value).map(site -> new Step(site, path, calls)).forEach(step -> {
-            if (seen.size() < MAX_STEPS && calls.size() <= MAX_CALLS && seen.add(step)) {
+            if (seen.size() >= MAX_STEPS || calls.size() > MAX_CALLS) {
+                exceedsBounds = true;
+            } else if (seen.add(step)) {
                 pending.add(step);
             }
         });

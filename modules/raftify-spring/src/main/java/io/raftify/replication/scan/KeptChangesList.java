@@ -47,8 +47,10 @@ final class KeptChangesList {
                             scanned.get(new CheckedBean(bean.name(), bean.type())))
                     .atomicity();
             for (ReplicatedMethod command : bean.commands().values()) {
-                String reason = found.getOrDefault(command.method(), whyUnknown(bean));
-                if (reason != null && atomicity.get(command.method()) == Atomicity.DEFAULT) {
+                Atomicity stated = atomicity.get(command.method());
+                String reason =
+                        found.getOrDefault(command.method(), stated == Atomicity.DEFAULT ? whyUnknown(bean) : null);
+                if (reason != null && stated != Atomicity.KEEPS) {
                     lines.add(command + ": " + reason);
                 }
             }

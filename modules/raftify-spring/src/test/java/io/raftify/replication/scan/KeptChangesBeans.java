@@ -138,6 +138,19 @@ final class KeptChangesBeans {
             rows.put(Objects.requireNonNull(id), account);
         }
 
+        @ReplicatedCommand("accounts.open")
+        public void open(String id) {
+            if (Integer.parseInt(id) < 0) {
+                throw new Refused();
+            }
+            rows.put(id, new Account());
+        }
+
+        @ReplicatedCommand(value = "accounts.count-login", atomic = false)
+        public void countLogin(String id) {
+            require(id).note("login");
+        }
+
         @ReplicatedCommand("accounts.delete")
         public boolean delete(String id) {
             return rows.remove(id) != null;
@@ -380,6 +393,50 @@ final class KeptChangesBeans {
             return id.isEmpty() ? Mono.error(Refused::new) : Mono.just(1L);
         }
 
+        @ReplicatedCommand("keeping.skips-rows")
+        public void skipsRows(List<String> ids) {
+            for (String id : ids) {
+                try {
+                    accounts.open(id);
+                } catch (NumberFormatException malformed) {
+                    count++;
+                }
+            }
+        }
+
+        @ReplicatedCommand(value = "keeping.declared-catch", atomic = true)
+        public void declaredCatch(String id) {
+            try {
+                accounts.open(id);
+            } catch (NumberFormatException malformed) {
+                count++;
+            }
+        }
+
+        @ReplicatedCommand("keeping.login")
+        public void login(String id) {
+            accounts.countLogin(id);
+        }
+
+        @ReplicatedCommand("keeping.catches-half")
+        public void catchesHalf(String id) {
+            try {
+                field(id);
+            } catch (Refused refused) {
+                names.add(id);
+            }
+        }
+
+        @ReplicatedTimer("keeping.ping")
+        public void ping(String key, CommandContext context) {
+            later("keeping.pong", context);
+        }
+
+        @ReplicatedTimer("keeping.pong")
+        public void pong(String key, CommandContext context) {
+            later("keeping.ping", context);
+        }
+
         @ReplicatedTimer(TASK)
         public void byConstant(String key, CommandContext context) {
             context.schedule(TASK, key, Duration.ofSeconds(1));
@@ -598,8 +655,31 @@ final class KeptChangesBeans {
 
         @ReplicatedTimer(value = "correct.declared-timer", atomic = true)
         public void declaredTimer(String key, CommandContext context) {
-            later("correct.other-task", context);
             later("correct.declared-timer", context);
+        }
+
+        @ReplicatedCommand("correct.start")
+        public void start(CommandContext context) {
+            later("correct.other-task", context);
+        }
+
+        @ReplicatedCommand("correct.catches-refusal")
+        public void catchesRefusal(String id) {
+            try {
+                accounts.open(id);
+            } catch (Refused refused) {
+                count++;
+            }
+        }
+
+        @ReplicatedCommand(value = "correct.keeps-rows", atomic = false)
+        public void keepsRows(String id) {
+            accounts.countLogin(id);
+            try {
+                accounts.open(id);
+            } catch (NumberFormatException malformed) {
+                count++;
+            }
         }
     }
 }

@@ -69,6 +69,12 @@ class KeptChangesTests {
                 .matches("it can schedule its own task at KeptChangesBeans.java:\\d+");
     }
 
+    @Test
+    void theReasonNamesTheInnerCommand() {
+        assertThat(listed.get("Keeping.declaredCatch")).contains("Accounts.open(String)", "despite the catch");
+        assertThat(listed.get("Keeping.login")).contains("would undo the changes of Accounts.countLogin(String)");
+    }
+
     private static Application.Bean describe(Object bean, ClassFiles files) {
         CheckedBean checked = new CheckedBean(bean.getClass().getSimpleName(), bean.getClass());
         BeanScan scan = BeanScan.of(checked);
