@@ -53,7 +53,8 @@ final class Callbacks {
     record Closure(
             Site creation, Invocation creator, @Nullable Call stage) {}
 
-    private static final Pattern STORES = Pattern.compile("<init>|(of|add|put|set|offer|push|singleton|entry|completed)\\w*");
+    private static final Pattern STORES =
+            Pattern.compile("<init>|(of|add|put|set|offer|push|singleton|entry|completed)\\w*");
 
     private final Reach reach;
 

@@ -93,16 +93,17 @@ final class ControlFlow {
     /** If no known exception leads to a catch, each instruction in its range does. */
     private void enterOtherHandlers() {
         Set<AbstractInsnNode> reached = paths.keySet().stream().map(Path::next).collect(Collectors.toSet());
-        new LinkedHashMap<>(paths).forEach((path, lines) -> method.handlersAround(path.next())
-                .filter(block -> block.type != null && !reached.contains(block.handler))
-                .forEach(block -> {
-                    Class<?> taken = Catches.typeOf(block, method, reach);
-                    if (taken != Throwable.class) {
-                        Caught caught = new Caught(new Failure(taken, false, false, false), true);
-                        Lines place = new Lines(lines.write(), siteFrom(block.handler));
-                        add(new Path(block.handler, path.written(), null, caught), place);
-                    }
-                }));
+        new LinkedHashMap<>(paths)
+                .forEach((path, lines) -> method.handlersAround(path.next())
+                        .filter(block -> block.type != null && !reached.contains(block.handler))
+                        .forEach(block -> {
+                            Class<?> taken = Catches.typeOf(block, method, reach);
+                            if (taken != Throwable.class) {
+                                Caught caught = new Caught(new Failure(taken, false, false, false), true);
+                                Lines place = new Lines(lines.write(), siteFrom(block.handler));
+                                add(new Path(block.handler, path.written(), null, caught), place);
+                            }
+                        }));
     }
 
     private static @Nullable SourceValue testedBy(Site site) {

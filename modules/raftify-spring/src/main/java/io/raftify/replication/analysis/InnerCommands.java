@@ -36,7 +36,12 @@ public final class InnerCommands {
      * @param joinsAfterWrite whether it can wait for a future after a write
      * @param excused the inner commands for which {@code @Deterministic} accepts such a failure, if this is the outermost command
      */
-    private record Facts(boolean mayWrite, @Nullable String failureAfterWrite, boolean reviewed, boolean joinsAfterWrite, Set<Key> excused) {}
+    private record Facts(
+            boolean mayWrite,
+            @Nullable String failureAfterWrite,
+            boolean reviewed,
+            boolean joinsAfterWrite,
+            Set<Key> excused) {}
 
     /** The commands that a bean inherits from raftify check first. */
     private static final Facts OF_RAFTIFY = new Facts(true, null, true, true, Set.of());
@@ -53,7 +58,12 @@ public final class InnerCommands {
 
     /** @param complete whether the analysis has read all code that commands can run */
     static InnerCommands of(
-            Reach reach, List<Command> commands, StateWrites writes, Summaries summaries, NestedAtomicRule rule, boolean complete) {
+            Reach reach,
+            List<Command> commands,
+            StateWrites writes,
+            Summaries summaries,
+            NestedAtomicRule rule,
+            boolean complete) {
         Set<Node> writers =
                 reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
         boolean hasExcuses = reach.sites().map(Site::code).distinct().anyMatch(InnerCommands::isExcused);
@@ -66,14 +76,14 @@ public final class InnerCommands {
             boolean reviewed = bodies.stream().map(reach::code).anyMatch(InnerCommands::isExcused);
             Optional<String> failure = bodies.isEmpty()
                     ? Optional.of("its code could not be analyzed")
-                    : summary.failureAfterWrite()
-                            .filter(unused -> !reviewed)
-                            .map(Lines::describe);
+                    : summary.failureAfterWrite().filter(unused -> !reviewed).map(Lines::describe);
             Set<Key> excused = hasExcuses
                     ? rule.excusedIn(command).stream().map(InnerCommands::keyOf).collect(Collectors.toSet())
                     : Set.of();
             boolean joins = summary.find(InnerCommands::joinsAfterWrite).isPresent();
-            facts.put(keyOf(command), new Facts(mayWrite || bodies.isEmpty(), failure.orElse(null), reviewed, joins, excused));
+            facts.put(
+                    keyOf(command),
+                    new Facts(mayWrite || bodies.isEmpty(), failure.orElse(null), reviewed, joins, excused));
         }
         return new InnerCommands(ThrownOnPurpose.of(reach), UnseenCode.of(reach, summaries), facts);
     }
@@ -113,9 +123,7 @@ public final class InnerCommands {
         if (facts.getOrDefault(outermost, OF_RAFTIFY).excused().contains(inner)) {
             return Optional.empty();
         }
-        if (known.failureAfterWrite() == null
-                && !known.reviewed()
-                && unseen.hasThrown(refusal, inner.method())) {
+        if (known.failureAfterWrite() == null && !known.reviewed() && unseen.hasThrown(refusal, inner.method())) {
             return Optional.of(
                     "it can write, and the exception is from a method that a library has called, such as compareTo");
         }

@@ -309,7 +309,9 @@ final class Ownership {
         boolean isNew = site.opcode() == Opcodes.NEW;
         boolean isPassedOn = site.code()
                 .calls()
-                .filter(user -> user.isLater() || !user.owner().startsWith("java/") || user.name().equals("addAll"))
+                .filter(user -> user.isLater()
+                        || !user.owner().startsWith("java/")
+                        || user.name().equals("addAll"))
                 .flatMap(user -> (user.isLater() ? user.arguments() : user.passed()).stream())
                 .anyMatch(value -> value.insns.contains(site.instruction()));
         return isPassedOn

@@ -60,8 +60,8 @@ final class StateWrites {
                     + "|java/lang/StringBu\\w+ reverse|java/util/\\w*Calendar roll|java/nio/\\w+Buffer put|java/lang/reflect/Array set");
     private static final Pattern FILLS_SECOND = Pattern.compile(
             "java/\\S+ (drainTo|(toArray|nextBytes|read\\w*|get)(?=\\(\\[))\\(|kotlin/collections/\\w+ (copyInto|toCollection|\\w+To)[($]");
-    private static final Pattern CONTAINER_TYPE =
-            Pattern.compile("\\[.*|java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Queue|Deque)|java/lang/Iterable");
+    private static final Pattern CONTAINER_TYPE = Pattern.compile(
+            "\\[.*|java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Queue|Deque)|java/lang/Iterable");
     private static final Pattern READING_NAME = Pattern.compile(
             "<init>|(get|is|has|contains|to|as|of|copyOf|new|from|join|size|count|equals|hash|index|find|first|last|min|max|sum|format"
                     + "|forEach|just|builder|write|union|intersection|difference|partition|concat|filter|transform|unmodifiable)([A-Z0-9]\\w*)?");

@@ -230,8 +230,9 @@ final class Summaries {
     private Summary ofNaturalOrder() {
         Summary summary = Summary.NEVER;
         for (Code method : naturalOrders) {
-            summary = summary.or(calledWith(new Invocation(method, Object.class, Map.of()), (position, path) -> Set.of())
-                    .filter(Summary.Ending::failsOnPurpose));
+            summary =
+                    summary.or(calledWith(new Invocation(method, Object.class, Map.of()), (position, path) -> Set.of())
+                            .filter(Summary.Ending::failsOnPurpose));
         }
         return summary;
     }

@@ -44,7 +44,8 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
         reach.sites().flatMap(new Failures(reach)::creationsFor).forEach(creation -> {
             if (creation instanceof Call factory) {
                 creations.add(keyOf(factory) + " " + factory.name());
-            } else if (creation.instruction() instanceof TypeInsnNode created && created.desc.startsWith("java/lang/")) {
+            } else if (creation.instruction() instanceof TypeInsnNode created
+                    && created.desc.startsWith("java/lang/")) {
                 creation.callsOnResult()
                         .filter(call -> call.name().equals("<init>") && !sharesLineWithAccident(call))
                         .forEach(call -> creations.add(keyOf(call) + " " + created.desc.replace('/', '.')));
@@ -73,7 +74,10 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
         int opcode = site.opcode();
         return (opcode >= Opcodes.IALOAD && opcode <= Opcodes.SALOAD)
                 || (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE)
-                || (opcode >= Opcodes.GETFIELD && opcode != Opcodes.NEW && opcode != Opcodes.ATHROW && opcode < Opcodes.IFNULL);
+                || (opcode >= Opcodes.GETFIELD
+                        && opcode != Opcodes.NEW
+                        && opcode != Opcodes.ATHROW
+                        && opcode < Opcodes.IFNULL);
     }
 
     private static String keyOf(Site site) {

@@ -28,8 +28,8 @@ record UnseenCode(ApplicationCode code, Set<String> summarized, Set<String> impl
                 .map(method -> method.owner().name.replace('/', '.') + " " + method.name())
                 .collect(Collectors.toSet());
         Set<String> implicitTypes = reach.sites()
-                .filter(site ->
-                        site.opcode() == Opcodes.NEW && IMPLICIT.contains(site.code().name()))
+                .filter(site -> site.opcode() == Opcodes.NEW
+                        && IMPLICIT.contains(site.code().name()))
                 .map(site -> ((TypeInsnNode) site.instruction()).desc.replace('/', '.'))
                 .collect(Collectors.toSet());
         return new UnseenCode(reach.applicationCode(), summarized, implicitTypes);
