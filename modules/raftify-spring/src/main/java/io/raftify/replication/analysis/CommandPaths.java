@@ -64,6 +64,11 @@ final class CommandPaths {
         return walk(command, step -> false);
     }
 
+    /** Like {@link #from}, but also through the methods that suppress findings. */
+    Set<Step> allFrom(Signature command, Predicate<Step> isEnd) {
+        return walk(command, isEnd);
+    }
+
     private boolean isReviewed(Step step) {
         Node method = step.node() instanceof CallGraph.Callback callback ? callback.creator() : step.node();
         return method instanceof Body body && reach.code(body).isReviewed(Deterministic.Kind.ATOMIC);

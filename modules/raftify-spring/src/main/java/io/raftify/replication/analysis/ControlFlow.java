@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -93,17 +94,21 @@ final class ControlFlow {
     /** If no known exception leads to a catch, each instruction in its range does. */
     private void enterOtherHandlers() {
         Set<AbstractInsnNode> reached = paths.keySet().stream().map(Path::next).collect(Collectors.toSet());
-        new LinkedHashMap<>(paths)
-                .forEach((path, lines) -> method.handlersAround(path.next())
-                        .filter(block -> block.type != null && !reached.contains(block.handler))
-                        .forEach(block -> {
-                            Class<?> taken = Catches.typeOf(block, method, reach);
-                            if (taken != Throwable.class) {
-                                Caught caught = new Caught(new Failure(taken, false, false, false), true);
-                                Lines place = new Lines(lines.write(), siteFrom(block.handler));
-                                add(new Path(block.handler, path.written(), null, caught), place);
-                            }
-                        }));
+        List<TryCatchBlockNode> others = method.sites().stream()
+                .flatMap(site -> method.handlersAround(site.instruction()))
+                .filter(block -> !reached.contains(block.handler))
+                .distinct()
+                .filter(block -> Catches.typeOf(block, method, reach) != Throwable.class)
+                .toList();
+        for (TryCatchBlockNode block : others) {
+            Caught caught = new Caught(new Failure(Catches.typeOf(block, method, reach), false, false, false), true);
+            new LinkedHashMap<>(paths).forEach((path, lines) -> {
+                if (method.handlersAround(path.next()).anyMatch(block::equals)) {
+                    Lines place = new Lines(lines.write(), siteFrom(block.handler));
+                    add(new Path(block.handler, path.written(), null, caught), place);
+                }
+            });
+        }
     }
 
     private static @Nullable SourceValue testedBy(Site site) {

@@ -12,15 +12,16 @@ import io.raftify.replication.analysis.Summary.Lines;
 import io.raftify.replication.analysis.Summary.Written;
 import io.raftify.replication.bytecode.Classes;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
@@ -45,6 +46,9 @@ final class NestedAtomicRule {
     private final Map<Command, Summary> nested = new HashMap<>();
     private final CommandPaths paths;
 
+    /** For each node that can lead to a command which writes and keeps its changes, one such command. */
+    private final Map<Node, Command> reachedKeepers = new HashMap<>();
+
     NestedAtomicRule(Reach reach, List<Command> commands, Summaries summaries) {
         this.reach = reach;
         this.summaries = summaries;
@@ -52,6 +56,15 @@ final class NestedAtomicRule {
             CommandPaths.bodiesOf(command.entry(), reach).forEach(body -> byBody.add(body, command));
         }
         this.paths = new CommandPaths(reach, reach.leadingToNodes(byBody.keySet()));
+        for (Command command : commands) {
+            if (command.atomicity() == Atomicity.KEEPS
+                    && summaryOf(command).write().isPresent()) {
+                List<Node> bodies = CommandPaths.bodiesOf(command.entry(), reach)
+                        .map(Node.class::cast)
+                        .toList();
+                reach.leadingToNodes(bodies).forEach(node -> reachedKeepers.putIfAbsent(node, command));
+            }
+        }
     }
 
     /** Adds at most one finding for each command that the outer one calls. */
@@ -91,28 +104,27 @@ final class NestedAtomicRule {
 
     /** Says how format level 5 changes the outcome of a command through the commands that it calls, with one clause for each cause. */
     List<String> changesAtLevel5(Command outer) {
-        Map<Cause, String> clauses = new EnumMap<>(Cause.class);
-        for (Step step : paths.allFrom(outer.entry())) {
-            Site call = step.from();
-            if (call == null) {
-                continue;
-            }
-            for (Command inner : commandsAt(step)) {
-                if (outer.atomicity() == Atomicity.DEFAULT
-                        && inner.atomicity() == Atomicity.KEEPS
-                        && summaryOf(inner).write().isPresent()) {
-                    clauses.putIfAbsent(
-                            Cause.NESTED_KEEPING,
-                            "its rollback would undo the changes of " + inner.describe()
-                                    + ", which states atomic = false and is called at " + call.place());
-                }
-                if (!step.caught().isEmpty()) {
-                    changedCatch(outer, inner, step, call)
-                            .ifPresent(clause -> clauses.putIfAbsent(Cause.CAUGHT_AFTER_WRITE, clause));
-                }
-            }
-        }
-        return List.copyOf(clauses.values());
+        Optional<String> undone = CommandPaths.bodiesOf(outer.entry(), reach)
+                .filter(body -> outer.atomicity() == Atomicity.DEFAULT)
+                .flatMap(body -> Stream.ofNullable(reachedKeepers.get(body)))
+                .findFirst()
+                .map(inner ->
+                        "its rollback would undo the changes of " + inner.describe() + ", which states atomic = false");
+        Optional<String> caught = paths.allFrom(outer.entry(), this::hasOwnRow).stream()
+                .filter(step -> !step.caught().isEmpty())
+                .flatMap(step -> commandsAt(step).stream()
+                        .flatMap(inner ->
+                                changedCatch(outer, inner, step, Objects.requireNonNull(step.from())).stream()))
+                .findFirst();
+        return Stream.concat(undone.stream(), caught.stream()).toList();
+    }
+
+    /** An atomic command is listed for its own catches. Behind a proxy, its summary stands for the commands that it calls. */
+    private boolean hasOwnRow(Step step) {
+        Site call = step.from();
+        return call != null
+                && commandsAt(step).stream()
+                        .anyMatch(inner -> inner.atomicity() != Atomicity.KEEPS && !isOnThis(call, inner));
     }
 
     private Optional<String> changedCatch(Command outer, Command inner, Step step, Site call) {

@@ -65,6 +65,7 @@ final class Ownership {
     private final List<Step> arguments = new ArrayList<>();
     private final List<Step> fieldReads = new ArrayList<>();
     private final List<Step> containers = new ArrayList<>();
+    private final List<Step> libraryCalls = new ArrayList<>();
     private boolean lost;
     private boolean captured;
     private boolean indirect;
@@ -79,9 +80,23 @@ final class Ownership {
         this.reach = reach;
         this.isRoot = isRoot;
         this.trace = trace;
+        followPending();
+    }
+
+    private void followPending() {
         for (Step step = trace.next(); step != null; step = trace.next()) {
             follow(step);
         }
+    }
+
+    /** Continues a trace that stays in its method through the operands of the calls at which it has ended. */
+    Ownership throughLibraries() {
+        for (int i = 0; i < libraryCalls.size(); i++) {
+            Step step = libraryCalls.get(i);
+            followOperands((Call) step.site(), step);
+            followPending();
+        }
+        return this;
     }
 
     Set<Field> roots() {
@@ -98,7 +113,7 @@ final class Ownership {
         return fieldReads;
     }
 
-    /** Whether the object can only be a new one or a part of {@link #arguments()}. It needs a trace that stays in its method. */
+    /** Whether the object can only be a new one or a part of {@link #arguments()}. Call {@link #throughLibraries} first. */
     boolean isNewOrArgument() {
         return roots.isEmpty()
                 && !lost
@@ -154,7 +169,7 @@ final class Ownership {
         } else if (site instanceof Call call) {
             followLibrary(call, step);
             if (trace.staysInMethod()) {
-                followOperands(call, step);
+                libraryCalls.add(step);
             }
         } else if (site.opcode() == Opcodes.NEW || site.opcode() == Opcodes.NEWARRAY) {
             captured |= reach.isOutside(site);

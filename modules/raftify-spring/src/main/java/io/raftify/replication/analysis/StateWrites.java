@@ -165,7 +165,9 @@ final class StateWrites {
     private Set<Target> trace(SourceValue object, List<String> path) {
         boolean isEntity = path.contains(ENTITY);
         Ownership ownership = new Ownership(reach, Trace.inMethod(reach, object, withoutEntity(path)), this::isRoot);
-        if (ownership.roots().stream().anyMatch(this::isState) || (isEntity && !ownership.isNewOrArgument())) {
+        if (hasStateRoot(ownership)
+                || hasStateRoot(ownership.throughLibraries())
+                || (isEntity && !ownership.isNewOrArgument())) {
             return Set.of(Written.STATE);
         }
         Set<Target> targets = argumentsOf(ownership, isEntity);
@@ -188,7 +190,11 @@ final class StateWrites {
                 trace.add(read.site().receiver(), List.of(), read.calls());
             }
         }
-        return new Ownership(reach, trace, this::isRoot);
+        return new Ownership(reach, trace, this::isRoot).throughLibraries();
+    }
+
+    private boolean hasStateRoot(Ownership ownership) {
+        return ownership.roots().stream().anyMatch(this::isState);
     }
 
     private Set<Target> argumentsOf(Ownership ownership, boolean isEntity) {
@@ -242,7 +248,7 @@ final class StateWrites {
 
     /** Whether the object may be a part of the state, in any command that runs its method. */
     boolean mayBeState(SourceValue object) {
-        return new Ownership(reach, object, this::isRoot).roots().stream().anyMatch(this::isState);
+        return hasStateRoot(new Ownership(reach, object, this::isRoot));
     }
 
     /** False only if the instruction certainly writes nothing, apart from what the application's methods that it calls write. */

@@ -151,6 +151,11 @@ final class KeptChangesBeans {
             require(id).note("login");
         }
 
+        @ReplicatedCommand(value = "accounts.audit", atomic = true)
+        public void audit(String id) {
+            countLogin(id);
+        }
+
         @ReplicatedCommand("accounts.delete")
         public boolean delete(String id) {
             return rows.remove(id) != null;
@@ -416,6 +421,11 @@ final class KeptChangesBeans {
         @ReplicatedCommand("keeping.login")
         public void login(String id) {
             accounts.countLogin(id);
+        }
+
+        @ReplicatedCommand("keeping.login-by-other")
+        public void loginByOther(String id) {
+            accounts.audit(id);
         }
 
         @ReplicatedCommand("keeping.catches-half")
