@@ -15,10 +15,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +57,7 @@ final class ControlFlow {
     /** For each source of a value that is tested or returned, all sources of that value. */
     private final Map<AbstractInsnNode, Set<AbstractInsnNode>> tested = new HashMap<>();
 
-    private final Map<Path, Lines> paths = new HashMap<>();
+    private final Map<Path, Lines> paths = new LinkedHashMap<>();
     private final Deque<Path> pending = new ArrayDeque<>();
     private final Map<Ending, Lines> endings = new LinkedHashMap<>();
 
@@ -79,10 +81,34 @@ final class ControlFlow {
             }
         }
         add(new Path(method.sites().get(0).instruction(), Written.NOTHING, null, null), Lines.NONE);
-        for (Path path = pending.poll(); path != null; path = pending.poll()) {
+        while (!pending.isEmpty()) {
+            Path path = pending.remove();
             advance(path, paths.getOrDefault(path, Lines.NONE));
+            if (pending.isEmpty() && method.hasHandlers()) {
+                enterOtherHandlers();
+            }
         }
         return new Summary(endings);
+    }
+
+    /** If no known exception leads to a catch, each instruction in its range does. */
+    private void enterOtherHandlers() {
+        Set<AbstractInsnNode> reached = paths.keySet().stream().map(Path::next).collect(Collectors.toSet());
+        List<TryCatchBlockNode> others = method.sites().stream()
+                .flatMap(site -> method.handlersAround(site.instruction()))
+                .filter(block -> !reached.contains(block.handler))
+                .distinct()
+                .filter(block -> Catches.typeOf(block, method, reach) != Throwable.class)
+                .toList();
+        for (TryCatchBlockNode block : others) {
+            Caught caught = new Caught(new Failure(Catches.typeOf(block, method, reach), false, false, false), true);
+            new LinkedHashMap<>(paths).forEach((path, lines) -> {
+                if (method.handlersAround(path.next()).anyMatch(block::equals)) {
+                    Lines place = new Lines(lines.write(), siteFrom(block.handler));
+                    add(new Path(block.handler, path.written(), null, caught), place);
+                }
+            });
+        }
     }
 
     private static @Nullable SourceValue testedBy(Site site) {

@@ -17,9 +17,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
@@ -44,6 +46,9 @@ final class NestedAtomicRule {
     private final Map<Command, Summary> nested = new HashMap<>();
     private final CommandPaths paths;
 
+    /** For each node that can lead to a command which writes and keeps its changes, one such command. */
+    private final Map<Node, Command> reachedKeepers = new HashMap<>();
+
     NestedAtomicRule(Reach reach, List<Command> commands, Summaries summaries) {
         this.reach = reach;
         this.summaries = summaries;
@@ -51,6 +56,15 @@ final class NestedAtomicRule {
             CommandPaths.bodiesOf(command.entry(), reach).forEach(body -> byBody.add(body, command));
         }
         this.paths = new CommandPaths(reach, reach.leadingToNodes(byBody.keySet()));
+        for (Command command : commands) {
+            if (command.atomicity() == Atomicity.KEEPS
+                    && summaryOf(command).write().isPresent()) {
+                List<Node> bodies = CommandPaths.bodiesOf(command.entry(), reach)
+                        .map(Node.class::cast)
+                        .toList();
+                reach.leadingToNodes(bodies).forEach(node -> reachedKeepers.putIfAbsent(node, command));
+            }
+        }
     }
 
     /** Adds at most one finding for each command that the outer one calls. */
@@ -86,6 +100,54 @@ final class NestedAtomicRule {
         }
         excused.removeAll(caught);
         return excused;
+    }
+
+    /** Says how format level 5 changes the outcome of a command through the commands that it calls, with one clause for each cause. */
+    List<String> changesAtLevel5(Command outer) {
+        Optional<String> undone = CommandPaths.bodiesOf(outer.entry(), reach)
+                .filter(body -> outer.atomicity() == Atomicity.DEFAULT)
+                .flatMap(body -> Stream.ofNullable(reachedKeepers.get(body)))
+                .findFirst()
+                .map(inner ->
+                        "its rollback would undo the changes of " + inner.describe() + ", which states atomic = false");
+        Optional<String> caught = paths.allFrom(outer.entry(), this::hasOwnRow).stream()
+                .filter(step -> !step.caught().isEmpty())
+                .flatMap(step -> commandsAt(step).stream()
+                        .flatMap(inner ->
+                                changedCatch(outer, inner, step, Objects.requireNonNull(step.from())).stream()))
+                .findFirst();
+        return Stream.concat(undone.stream(), caught.stream()).toList();
+    }
+
+    /** An atomic command is listed for its own catches. Behind a proxy, its summary stands for the commands that it calls. */
+    private boolean hasOwnRow(Step step) {
+        Site call = step.from();
+        return call != null
+                && commandsAt(step).stream()
+                        .anyMatch(inner -> inner.atomicity() != Atomicity.KEEPS && !isOnThis(call, inner));
+    }
+
+    private Optional<String> changedCatch(Command outer, Command inner, Step step, Site call) {
+        Summary summary = summaryOf(inner);
+        boolean excused = step.excused()
+                || CommandPaths.bodiesOf(inner.entry(), reach)
+                        .anyMatch(body -> reach.code(body).isReviewedByName(Deterministic.Kind.ATOMIC));
+        boolean half = !excused && summary.failureAfterWrite().isPresent();
+        String clause = "it catches an exception of " + inner.describe() + ", called at " + call.place();
+        if (isOnThis(call, inner)) {
+            boolean listed = half
+                    && outer.atomicity() == Atomicity.DEFAULT
+                    && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, step.caught()));
+            return listed ? Optional.of(clause + ", which can fail after a write") : Optional.empty();
+        }
+        if (summary.write().isEmpty()) {
+            return Optional.empty();
+        }
+        return summary.find(ending -> ending.failure() != null
+                        && (half || !ending.failsOnPurpose())
+                        && isTaken(ending.failure(), step.caught()))
+                .map(lines -> clause + ", and at level 5 an exception from " + Lines.placeOf(lines.failure())
+                        + " fails it despite the catch");
     }
 
     Summary summaryOf(Command inner) {
