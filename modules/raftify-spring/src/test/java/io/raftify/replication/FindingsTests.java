@@ -186,7 +186,7 @@ class FindingsTests {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void manyAtomicCommandsTakeOneLine(CapturedOutput output) throws IOException {
+    void atomicCommandsAcrossBeansAreNotReported(CapturedOutput output) throws IOException {
         CompiledApp app = new CompiledApp(directory, """
                 public static class Rows { @ReplicatedState long last; @ReplicatedCommand("next") public void next() { last++; } }
                 public static class Service {
@@ -198,10 +198,7 @@ class FindingsTests {
                 """);
 
         assertThat(findings(app.context("Rows", "Service"))).isEmpty();
-        assertThat(output.getAll())
-                .containsOnlyOnce("copies the heap state")
-                .contains("2 copy more than one bean")
-                .doesNotContain("WARN");
+        assertThat(output.getAll()).doesNotContain("copies the heap state", "WARN");
     }
 
     private static final String DESK = """

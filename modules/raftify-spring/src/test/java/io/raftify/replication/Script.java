@@ -38,7 +38,7 @@ public class Script {
         return proxy;
     }
 
-    @ReplicatedCommand("script.plain")
+    @ReplicatedCommand(value = "script.plain", atomic = false)
     public void plain(@Nullable CommandContext context) {
         body.accept(Objects.requireNonNull(context));
     }

@@ -85,7 +85,6 @@ public final class CallGraph {
     /** Whether a library method that may lead anywhere is an error. */
     private final boolean strict;
 
-    private final Set<Class<?>> literals = new LinkedHashSet<>();
     private final Set<Class<?>> held = new HashSet<>();
     private final Set<Class<?>> instantiated = new HashSet<>();
 
@@ -324,14 +323,6 @@ public final class CallGraph {
         return mayUseOrder;
     }
 
-    /** The application's types that the code which was read names in a class literal or a virtual call. */
-    public List<Class<?>> namedTypes() {
-        return Stream.concat(literals.stream(), virtualCalls.keySet().stream())
-                .filter(isLibrary.negate())
-                .distinct()
-                .toList();
-    }
-
     int methodCount() {
         return found.size();
     }
@@ -406,7 +397,6 @@ public final class CallGraph {
         } else if (constant instanceof Type type && type.getSort() == Type.OBJECT) {
             // An enum's class yields its constants, and an interface may be a further one of a lambda.
             Class<?> named = Classes.load(from, type.getInternalName());
-            literals.add(named);
             if (named.isEnum() || (strict && named.isInterface())) {
                 create(named, leadsTo);
             }

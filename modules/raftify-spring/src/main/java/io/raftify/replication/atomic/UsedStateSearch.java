@@ -1,5 +1,7 @@
 package io.raftify.replication.atomic;
 
+import io.raftify.replication.encoding.containers.Contents;
+import java.util.Collections;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.ClassFiles;
@@ -35,16 +37,13 @@ final class UsedStateSearch extends CommandReach {
             "(io\\.github\\.oshai\\.kotlinlogging|mu)\\..*",
             "java\\.lang\\.System\\$Logger.*"));
 
-    /** These write to an object that they are given, which could be the bean itself. */
-    private static final Pattern UPDATES = Pattern.compile("readerForUpdating|updateValue|withValueToUpdate");
-
-    /** These can create objects of the application's classes. */
-    private static final Pattern READS =
-            Pattern.compile("readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter");
+    /** These methods create objects of classes that the code need not name, or write to an object, which can be the bean itself. */
+    private static final Pattern BINDS = Pattern.compile(
+            "readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter|readerForUpdating|updateValue|withValueToUpdate");
 
     /** The objects of those libraries that hold no data. */
     private static final Pattern TOOLS =
-            Pattern.compile(".*(Mapper|Reader|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
+            Pattern.compile(".*(Mapper|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
 
     private record Holder(BeanFootprint bean, Field field) {}
 
@@ -67,42 +66,19 @@ final class UsedStateSearch extends CommandReach {
 
     /** Throws {@link UnknownReachException} if the command may use anything. */
     static UsedState find(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
-        Set<String> called = new HashSet<>();
-        UsedStateSearch search = new UsedStateSearch(beans, files, command, (type, method) -> {
-            if (isDetached(type)) {
-                called.add(method);
-            }
-            return isDetached(type) && !UPDATES.matcher(method).matches();
-        });
+        UsedStateSearch search = new UsedStateSearch(
+                beans,
+                files,
+                command,
+                (type, method) -> isDetached(type) && !BINDS.matcher(method).matches());
         search.begin(bean.target(), command);
         search.code.complete();
-        if (called.stream().anyMatch(READS.asMatchPredicate())) {
-            search.addDeserializedObjects();
-        }
         for (BeanFootprint other : beans) {
             if (other.isStreamed() && search.changesUnmarkedState) {
                 search.streamed.add(other.bean().name());
             }
         }
         return new UsedState(search.fields, search.streamed, List.copyOf(search.assumptions));
-    }
-
-    /** A mapper may have created an object of any class that the code names. An abstract type stands for its subtypes. */
-    private void addDeserializedObjects() {
-        Set<Class<?>> added = new HashSet<>();
-        while (!added.containsAll(code.namedTypes())) {
-            for (Class<?> type : code.namedTypes()) {
-                if (!added.add(type) || holdsObjectOf(type)) {
-                    continue;
-                }
-                if (Modifier.isAbstract(type.getModifiers())) {
-                    addValuesOf(ResolvableType.forClass(type));
-                } else {
-                    code.instantiate(type);
-                }
-            }
-            code.complete();
-        }
     }
 
     private static boolean isTool(ResolvableType type) {
@@ -138,9 +114,24 @@ final class UsedStateSearch extends CommandReach {
                 BeanFootprint.valueOf(field, bean.bean().target()));
         instantiate(values, field.getName());
         Object custom = bean.customContainers().get(field);
-        if (custom != null && !LibraryCode.contains(custom.getClass())) {
-            addObject(custom);
+        if (custom != null) {
+            addCodeOf(custom);
         }
+    }
+
+    /** A container of the application has callbacks, such as {@code removeEldestEntry}, which also run behind the JDK's wrappers. */
+    private void addCodeOf(Object container) {
+        List<Object> parts =
+                isWrapper(container) ? Contents.behind(container, UsedStateSearch::isWrapper) : List.of(container);
+        for (Object part : parts) {
+            if (!LibraryCode.contains(part.getClass())) {
+                addObject(part);
+            }
+        }
+    }
+
+    private static boolean isWrapper(Object value) {
+        return value.getClass().getEnclosingClass() == Collections.class;
     }
 
     @Override

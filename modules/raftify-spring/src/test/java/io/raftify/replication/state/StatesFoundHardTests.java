@@ -40,12 +40,12 @@ class StatesFoundHardTests {
     }
 
     @Test
-    void anAtomicCommandIsNotRunWhereItCouldNotBeUndone() {
+    void aRollbackKeepsElementsThatHaveBecomeEqual() {
         context().withBean("bean", Accounts.class).run(context -> {
             Accounts accounts = context.getBean(Accounts.class);
             spoil(target(accounts));
 
-            assertThatThrownBy(accounts::refuse).hasMessageContaining("are equal that were not when they were put in");
+            assertThatThrownBy(accounts::refuse).hasMessage("no");
 
             assertThat(target(accounts).accounts).hasSize(2);
             accounts.touch();
@@ -275,6 +275,7 @@ class StatesFoundHardTests {
 
         @ReplicatedCommand(value = "accounts.refuse", atomic = true)
         public void refuse() {
+            accounts.add(new Account("bob", 1));
             throw new IllegalStateException("no");
         }
     }

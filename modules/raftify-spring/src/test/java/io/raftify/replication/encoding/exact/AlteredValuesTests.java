@@ -188,6 +188,7 @@ class AlteredValuesTests {
 
         @ReplicatedCommand(value = "fail", atomic = true)
         public void fail() {
+            trails.get(0).steps().add("failed");
             throw new IllegalStateException("rolled back");
         }
 
@@ -368,7 +369,7 @@ class AlteredValuesTests {
             Site site = context.getBean(Site.class);
             site.heap("Trail");
 
-            assertThatThrownBy(site::fail).hasMessageContaining("Trail changes 'steps'");
+            assertThatThrownBy(site::fail).hasMessage("rolled back");
             assertThat(site.steps()).isEqualTo(1);
         });
     }
