@@ -1,16 +1,15 @@
 package io.raftify.replication.atomic;
 
-import io.raftify.replication.encoding.containers.Contents;
-import java.util.Collections;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.UnknownReachException;
+import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.undo.BeanRoot.Use;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

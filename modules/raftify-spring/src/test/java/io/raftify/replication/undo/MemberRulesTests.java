@@ -3,11 +3,11 @@ package io.raftify.replication.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.wire.CommandOutcome;
-import io.raftify.annotation.ReplicatedCommand;
-import io.raftify.annotation.ReplicatedState;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -86,7 +86,8 @@ class MemberRulesTests {
                     .satisfies(overdrawn -> assertThat(overdrawn.balances).containsExactly(-5));
 
             // No caller waits for this entry, as on a follower, so nothing has copied the exception.
-            byte[] outcome = member.node().arrives(member.node().entries().get(0)).join();
+            byte[] outcome =
+                    member.node().arrives(member.node().entries().get(0)).join();
 
             assertThat(CommandOutcome.parseFrom(outcome).getException())
                     .isEqualTo(BusinessExceptions.write(new Overdrawn(new long[] {-5}), FormatLevel.HIGHEST));

@@ -1,6 +1,5 @@
 package io.raftify.replication.undo;
 
-import java.lang.reflect.Modifier;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.bytecode.Escapes;
 import io.raftify.replication.encoding.containers.ContainerKind;
@@ -10,6 +9,7 @@ import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.undo.Layout.Form;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
