@@ -1,6 +1,5 @@
 package io.raftify.test;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.Standby;
 import io.raftify.node.StateAgreement;
@@ -42,6 +41,9 @@ final class RollbackCheck implements StateMachine {
     private volatile int formatLevel = 1;
     private boolean warned;
 
+    /** Whether the next entry can be the cluster's first command, which replaces the state with that of its proposer. */
+    private volatile boolean mayBegin = true;
+
     RollbackCheck(StateMachine next, ReplicatedBeans beans, IncompleteRollbacks findings) {
         this.next = next;
         this.beans = beans;
@@ -52,6 +54,7 @@ final class RollbackCheck implements StateMachine {
     public byte[] apply(CommittedCommand command) {
         Map<String, String> before = attempt(() -> isChecked(command) ? digests() : null);
         byte[] result = next.apply(command);
+        mayBegin = false;
         IncompleteRollbacks.Finding finding = before == null ? null : attempt(() -> compare(before, result));
         if (finding != null) {
             findings.add(command.id(), finding);
@@ -59,12 +62,10 @@ final class RollbackCheck implements StateMachine {
         return result;
     }
 
-    /** The first command of a cluster replaces the state with that of its proposer. A migrated entry rolls back only some fields. */
-    private boolean isChecked(CommittedCommand command) throws InvalidProtocolBufferException {
+    /** A migrated entry rolls back only some fields. */
+    private boolean isChecked(CommittedCommand command) throws IOException {
         CommandEnvelope entry = CommandEnvelope.parseFrom(command.bytes());
-        return RollbackRules.isAtomic(entry, formatLevel)
-                && entry.getBeginning().isEmpty()
-                && !entry.getMigrated();
+        return !mayBegin && RollbackRules.isAtomic(entry, formatLevel) && !entry.getMigrated();
     }
 
     private Map<String, String> digests() {
@@ -76,7 +77,7 @@ final class RollbackCheck implements StateMachine {
     }
 
     private IncompleteRollbacks.@Nullable Finding compare(Map<String, String> before, byte[] result)
-            throws InvalidProtocolBufferException {
+            throws IOException {
         CommandOutcome outcome = CommandOutcome.parseFrom(result);
         if (!outcome.hasException()) {
             return null;
@@ -186,5 +187,6 @@ final class RollbackCheck implements StateMachine {
     @Override
     public void restore(StoredSnapshot snapshot) throws IOException {
         next.restore(snapshot);
+        mayBegin = true;
     }
 }
