@@ -237,7 +237,7 @@ class DumpTests {
         assertWhole(directory);
         assertThat(backup.subList(1, backup.size() - 1)).isEqualTo(directory.subList(1, directory.size() - 1));
         assertThat(backup.get(0))
-                .isEqualTo(json("{'type':'snapshot','index':" + index + ",'formatLevel':4,'commandsAfter':0}"));
+                .isEqualTo(json("{'type':'snapshot','index':" + index + ",'formatLevel':5,'commandsAfter':0}"));
         assertThat(DataDirectories.fingerprint(root)).isEqualTo(before);
     }
 

@@ -163,7 +163,7 @@ class SuspendTests {
         }
 
         @Deterministic("Hides the wait from the startup check.")
-        @ReplicatedCommand("teller.wait")
+        @ReplicatedCommand("teller.wait", atomic = false)
         suspend fun changeAround(wait: Wait, afterNestedCall: Boolean) {
             if (afterNestedCall) accounts.balance("nobody")
             steps++
@@ -171,7 +171,7 @@ class SuspendTests {
         }
 
         @Deterministic("Hides the wait from the startup check.")
-        @ReplicatedCommand("teller.pause")
+        @ReplicatedCommand("teller.pause", atomic = false)
         suspend fun pauseInAnotherBean() {
             accounts.pause()
             steps += 1000
