@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 /** Class paths and child processes. */
 final class Jvm {
 
+    static final String HEAP = "384m";
+
     private Jvm() {}
 
     static List<Path> classPath() {
@@ -39,7 +41,7 @@ final class Jvm {
     }
 
     static ProcessBuilder command(List<Path> classPath, Class<?> main, List<String> arguments) {
-        return command(classPath, List.of("-Xmx384m"), main, arguments);
+        return command(classPath, List.of("-Xmx" + HEAP), main, arguments);
     }
 
     static ProcessBuilder command(List<Path> classPath, List<String> options, Class<?> main, List<String> arguments) {

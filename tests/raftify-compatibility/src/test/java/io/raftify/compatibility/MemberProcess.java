@@ -18,6 +18,7 @@ final class MemberProcess {
 
     private final String id;
     private final Path work;
+    private final String heap;
     private final int raftPort = FreePorts.one();
     private final int servicePort = FreePorts.one();
     private final Http http = new Http(FreePorts.one(), () -> this.stopping);
@@ -27,7 +28,13 @@ final class MemberProcess {
     private volatile boolean stopping;
 
     MemberProcess(String id, Path work) {
+        this(id, work, Jvm.HEAP);
+    }
+
+    /** @param heap the value of {@code -Xmx} */
+    MemberProcess(String id, Path work, String heap) {
         this.id = id;
+        this.heap = heap;
         this.work = work;
         this.process = new ChildProcess(work.resolve(id + ".log"), LocalCluster.TIMEOUT);
     }
@@ -61,7 +68,9 @@ final class MemberProcess {
     private void launch(List<Path> classPath, List<String> arguments) {
         arguments.add("--spring.main.web-application-type=servlet");
         arguments.add("--server.port=" + http.port());
-        SharedClasses.start(process, Jvm.command(withoutMockito(classPath), LedgerApplication.class, arguments));
+        SharedClasses.start(
+                process,
+                Jvm.command(withoutMockito(classPath), List.of("-Xmx" + heap), LedgerApplication.class, arguments));
     }
 
     /** Mockito's agent slows down every start, and can crash a JVM of Java 17 that maps an archive of classes. */

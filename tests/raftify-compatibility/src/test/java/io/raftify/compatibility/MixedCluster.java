@@ -24,11 +24,16 @@ final class MixedCluster implements AutoCloseable {
 
     /** @param name of the directory below {@code target} that keeps the data and the logs */
     MixedCluster(String name, List<String> options) throws IOException, InterruptedException {
+        this(name, options, Jvm.HEAP);
+    }
+
+    /** @param heap the value of {@code -Xmx} for the members */
+    MixedCluster(String name, List<String> options, String heap) throws IOException, InterruptedException {
         this.options.addAll(options);
         work = Path.of("target", name).toAbsolutePath();
         FileSystemUtils.deleteRecursively(work);
         Files.createDirectories(work);
-        LocalCluster.MEMBERS.forEach(id -> members.add(new MemberProcess(id, work)));
+        LocalCluster.MEMBERS.forEach(id -> members.add(new MemberProcess(id, work, heap)));
     }
 
     /** The class path of the last release. */

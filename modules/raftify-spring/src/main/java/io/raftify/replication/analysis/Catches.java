@@ -102,7 +102,7 @@ final class Catches {
     }
 
     /** The instructions that take a failed future, and do not recover from its failure. */
-    private static Stream<Site> usesOfFailure(Site future) {
+    static Stream<Site> usesOfFailure(Site future) {
         return future.code().sites().stream()
                 .filter(use -> use.operands().stream().anyMatch(value -> value.insns.contains(future.instruction())))
                 .filter(use -> !(use instanceof Call stage && stage.is(RECOVERY)));

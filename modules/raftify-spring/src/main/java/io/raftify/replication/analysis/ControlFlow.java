@@ -47,7 +47,13 @@ final class ControlFlow {
             AbstractInsnNode next,
             Target written,
             @Nullable Known known,
-            @Nullable Caught caught) {}
+            @Nullable Caught caught,
+            @Nullable HeldFailure held) {
+
+        Path at(AbstractInsnNode instruction) {
+            return new Path(instruction, written, known, caught, held);
+        }
+    }
 
     private final Reach reach;
     private final Code method;
@@ -80,7 +86,7 @@ final class ControlFlow {
                         tested.computeIfAbsent(source, none -> new HashSet<>()).addAll(value.insns));
             }
         }
-        add(new Path(method.sites().get(0).instruction(), Written.NOTHING, null, null), Lines.NONE);
+        add(new Path(method.sites().get(0).instruction(), Written.NOTHING, null, null, null), Lines.NONE);
         while (!pending.isEmpty()) {
             Path path = pending.remove();
             advance(path, paths.getOrDefault(path, Lines.NONE));
@@ -105,7 +111,7 @@ final class ControlFlow {
             new LinkedHashMap<>(paths).forEach((path, lines) -> {
                 if (method.handlersAround(path.next()).anyMatch(block::equals)) {
                     Lines place = new Lines(lines.write(), siteFrom(block.handler));
-                    add(new Path(block.handler, path.written(), null, caught), place);
+                    add(new Path(block.handler, path.written(), null, caught, path.held()), place);
                 }
             });
         }
@@ -137,13 +143,20 @@ final class ControlFlow {
         Site site = siteFrom(path.next());
         Boolean value = valueTestedAt(site, path.known());
         Caught caught = path.caught();
+        HeldFailure held = path.held();
+        if (held != null && held.isReturnedBy(site)) {
+            endings.putIfAbsent(new Ending(path.written(), held.failure(), null), lines);
+        }
+        if (held != null && held.endsAt(site)) {
+            return;
+        }
         if (site.opcode() == Opcodes.ATHROW && Catches.rethrows(site)) {
             if (caught != null) {
                 fail(site, path.written(), caught.failure(), lines);
             }
             return;
         }
-        Summary step = steps.get(site.instruction());
+        Summary step = held != null && held.skips(site) ? Summary.RETURNS : steps.get(site.instruction());
         if (step == null) {
             step = summaries.apply(site);
             steps.put(site.instruction(), step);
@@ -158,7 +171,7 @@ final class ControlFlow {
                     fail(site, written, ending.failure(), new Lines(write, own.failure()));
                 } else {
                     Known known = knownAfter(site, path.known(), ending.result(), value);
-                    Path after = new Path(site.instruction(), written, known, caughtAfter(caught, ending));
+                    Path after = new Path(site.instruction(), written, known, caughtAfter(caught, ending), held);
                     proceed(after, value, new Lines(write, lines.failure()));
                 }
             });
@@ -225,21 +238,25 @@ final class ControlFlow {
         } else if (value != null && instruction instanceof JumpInsnNode jump) {
             boolean jumpsIfTrue = jump.getOpcode() == Opcodes.IFNE || jump.getOpcode() == Opcodes.IFNONNULL;
             AbstractInsnNode next = value == jumpsIfTrue ? jump.label : jump.getNext();
-            add(new Path(next, after.written(), after.known(), after.caught()), lines);
+            add(after.at(next), lines);
         } else {
-            Catches.following(instruction)
-                    .forEach(next -> add(new Path(next, after.written(), after.known(), after.caught()), lines));
+            Catches.following(instruction).forEach(next -> add(after.at(next), lines));
         }
     }
 
     private void fail(Site site, Target written, Failure failure, Lines lines) {
-        if (method.hasHandlers() && !failure.inFuture()) {
+        if (failure.inFuture()) {
+            HeldFailure.at(site, failure)
+                    .ifPresent(held -> proceed(new Path(site.instruction(), written, null, null, held), null, lines));
+        } else if (method.hasHandlers()) {
             for (TryCatchBlockNode block :
                     method.handlersAround(site.instruction()).toList()) {
                 Class<?> taken = Catches.typeOf(block, method, reach);
                 if (Failures.mayBeTaken(failure, taken, reach)) {
                     // The handlers that compilers generate take every Throwable.
-                    add(new Path(block.handler, written, null, new Caught(failure, taken != Throwable.class)), lines);
+                    add(
+                            new Path(block.handler, written, null, new Caught(failure, taken != Throwable.class), null),
+                            lines);
                 }
                 if (taken.isAssignableFrom(failure.type())) {
                     return;

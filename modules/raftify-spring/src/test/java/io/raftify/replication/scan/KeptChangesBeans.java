@@ -392,6 +392,32 @@ final class KeptChangesBeans {
             return id.isEmpty() ? CompletableFuture.failedFuture(new Refused()) : CompletableFuture.completedFuture(1L);
         }
 
+        @ReplicatedCommand("keeping.held-future")
+        public CompletableFuture<String> heldFuture(String id) {
+            CompletableFuture<Long> result = id.isEmpty()
+                    ? CompletableFuture.failedFuture(new Refused())
+                    : CompletableFuture.completedFuture(1L);
+            count++;
+            return result.thenApply(String::valueOf);
+        }
+
+        @ReplicatedCommand("keeping.completed-future")
+        public CompletableFuture<Long> completedFuture(String id) {
+            CompletableFuture<Long> result = new CompletableFuture<>();
+            if (id.isEmpty()) {
+                result.completeExceptionally(new Refused());
+            } else {
+                result.complete(1L);
+            }
+            count++;
+            return result;
+        }
+
+        @ReplicatedCommand("keeping.counted-failure")
+        public Mono<Long> countedFailure(String id) {
+            return Mono.<Long>error(Refused::new).doOnError(refused -> count++);
+        }
+
         @ReplicatedCommand("keeping.mono")
         public Mono<Long> mono(String id) {
             count++;
@@ -649,6 +675,24 @@ final class KeptChangesBeans {
                 return CompletableFuture.failedFuture(new Refused());
             }
             return CompletableFuture.completedFuture(++count);
+        }
+
+        @ReplicatedCommand("correct.replaced-future")
+        public CompletableFuture<Long> replacedFuture(String id) {
+            CompletableFuture<Long> result = CompletableFuture.failedFuture(new Refused());
+            if (!id.isEmpty()) {
+                result = CompletableFuture.completedFuture(++count);
+            }
+            return result;
+        }
+
+        @ReplicatedCommand("correct.joined-future")
+        public CompletableFuture<Long> joinedFuture(String id) {
+            CompletableFuture<Long> result = id.isEmpty()
+                    ? CompletableFuture.failedFuture(new Refused())
+                    : CompletableFuture.completedFuture(1L);
+            count += result.join();
+            return result;
         }
 
         @ReplicatedCommand("correct.mono")

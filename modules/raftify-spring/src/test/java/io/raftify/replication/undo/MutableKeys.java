@@ -1,12 +1,14 @@
 package io.raftify.replication.undo;
 
 import com.google.common.collect.HashMultimap;
+import io.raftify.annotation.Derived;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,6 +53,41 @@ final class MutableKeys {
         }
     }
 
+    /** Its order depends on a cache, which a comparison fills from a queue that a rollback refills. */
+    static final class Team implements Comparable<Team> {
+        private final Queue<Integer> times = new PriorityQueue<>();
+
+        @Derived
+        private @Nullable Integer best;
+
+        Team(int time) {
+            times.add(time);
+        }
+
+        void replaceBest(int time) {
+            times.remove();
+            times.add(time);
+            best = null;
+        }
+
+        private int best() {
+            if (best == null) {
+                best = times.element();
+            }
+            return best;
+        }
+
+        @Override
+        public int compareTo(Team other) {
+            return Integer.compare(best(), other.best());
+        }
+
+        @Override
+        public String toString() {
+            return "team " + best();
+        }
+    }
+
     /** A key whose equal values have the same text. */
     record KeyShape<K>(Function<Turn, K> factory, BiConsumer<Turn, K> change) implements Shape<K> {
         @Override
@@ -71,6 +108,9 @@ final class MutableKeys {
 
     static final Shape<Badge> BADGE =
             new KeyShape<>(turn -> new Badge(turn.below(12)), (turn, badge) -> badge.number = turn.below(12));
+
+    static final Shape<Team> TEAM =
+            new KeyShape<>(turn -> new Team(turn.below(12)), (turn, team) -> team.replaceBest(turn.below(12)));
 
     static final Shape<List<Badge>> BADGE_LIST =
             new KeyShape<>(turn -> new ArrayList<>(List.of(BADGE.create(turn))), (turn, list) -> {

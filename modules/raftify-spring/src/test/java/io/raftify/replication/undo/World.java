@@ -7,6 +7,7 @@ import io.raftify.replication.undo.HolderShapes.Box;
 import io.raftify.replication.undo.HolderShapes.Note;
 import io.raftify.replication.undo.HolderShapes.Parcel;
 import io.raftify.replication.undo.MutableKeys.Badge;
+import io.raftify.replication.undo.MutableKeys.Team;
 import jakarta.annotation.PostConstruct;
 import java.time.DayOfWeek;
 import java.util.ArrayDeque;
@@ -226,6 +227,9 @@ class World {
     final Map<String, Account> evicting = new Shapes.EvictingMap<>();
 
     @ReplicatedState
+    final Map<String, Account> wrappedEvicting = Collections.synchronizedMap(new Shapes.EvictingMap<>());
+
+    @ReplicatedState
     Box<Map<String, Account>> nestedAccessOrder = new Box<>();
 
     // Keys that change.
@@ -234,6 +238,9 @@ class World {
 
     @ReplicatedState
     final Set<Badge> sortedBadges = new TreeSet<>();
+
+    @ReplicatedState
+    final Set<Team> teams = new ConcurrentSkipListSet<>();
 
     @ReplicatedState
     final Map<String, Collection<Badge>> nestedBadges = new LinkedHashMap<>();

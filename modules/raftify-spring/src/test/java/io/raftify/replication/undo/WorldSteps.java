@@ -104,7 +104,8 @@ final class WorldSteps {
                 .use("caseInsensitiveDates", Shapes.CASE_INSENSITIVE_DATES, () -> world.caseInsensitiveDates)
                 .use("nestedCaseInsensitive", Shapes.NESTED_CASE_INSENSITIVE, () -> world.nestedCaseInsensitive)
                 .use("multiValue", Shapes.MULTI_VALUE, () -> world.multiValue)
-                .use("evicting", Shapes.EVICTING, () -> world.evicting);
+                .use("evicting", Shapes.EVICTING, () -> world.evicting)
+                .use("wrappedEvicting", Shapes.ACCOUNTS_BY_WORD, () -> world.wrappedEvicting);
         if (!turn.needsSnapshots()) {
             choice.use("nestedAccessOrder", Shapes.NESTED_ACCESS_ORDER, () -> world.nestedAccessOrder);
         }
@@ -113,6 +114,7 @@ final class WorldSteps {
     private void addKeys(Choice choice) {
         choice.use("linkedBadges", Shapes.BADGES, () -> world.linkedBadges)
                 .use("sortedBadges", Shapes.BADGES, () -> world.sortedBadges)
+                .use("teams", Shapes.TEAMS, () -> world.teams)
                 .use("nestedBadges", Shapes.NESTED_BADGES, () -> world.nestedBadges)
                 .variable("byBadge", Shapes.BY_BADGE, () -> world.byBadge, value -> world.byBadge = value)
                 .variable("byList", Shapes.BY_LIST, () -> world.byList, value -> world.byList = value)
