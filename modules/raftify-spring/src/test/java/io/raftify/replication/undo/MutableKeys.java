@@ -109,9 +109,6 @@ final class MutableKeys {
     static final Shape<Badge> BADGE =
             new KeyShape<>(turn -> new Badge(turn.below(12)), (turn, badge) -> badge.number = turn.below(12));
 
-    static final Shape<Team> TEAM =
-            new KeyShape<>(turn -> new Team(turn.below(12)), (turn, team) -> team.replaceBest(turn.below(12)));
-
     static final Shape<List<Badge>> BADGE_LIST =
             new KeyShape<>(turn -> new ArrayList<>(List.of(BADGE.create(turn))), (turn, list) -> {
                 if (turn.oneIn(2)) {

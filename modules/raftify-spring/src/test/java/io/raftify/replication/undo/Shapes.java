@@ -16,7 +16,6 @@ import io.raftify.replication.undo.HolderShapes.Box;
 import io.raftify.replication.undo.HolderShapes.Note;
 import io.raftify.replication.undo.HolderShapes.Parcel;
 import io.raftify.replication.undo.MutableKeys.Badge;
-import io.raftify.replication.undo.MutableKeys.Team;
 import java.time.DayOfWeek;
 import java.util.BitSet;
 import java.util.Collection;
@@ -127,8 +126,6 @@ final class Shapes {
     static final Shape<Collection<Badge>> BADGES = MutableKeys.collectionOf(
             MutableKeys.BADGE,
             List.of(HashSet::new, LinkedHashSet::new, TreeSet::new, ConcurrentSkipListSet::new, PriorityQueue::new));
-    static final Shape<Collection<Team>> TEAMS =
-            MutableKeys.collectionOf(MutableKeys.TEAM, List.of(TreeSet::new, ConcurrentSkipListSet::new));
     static final Shape<Map<String, Collection<Badge>>> NESTED_BADGES = mapOf(WORD, BADGES);
     static final Shape<Map<Badge, Account>> BY_BADGE = MutableKeys.mapOf(
             MutableKeys.BADGE,

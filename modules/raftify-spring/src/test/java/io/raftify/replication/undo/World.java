@@ -240,7 +240,10 @@ class World {
     final Set<Badge> sortedBadges = new TreeSet<>();
 
     @ReplicatedState
-    final Set<Team> teams = new ConcurrentSkipListSet<>();
+    final List<Team> teams = new ArrayList<>();
+
+    @ReplicatedState
+    final Set<Team> rankedTeams = new ConcurrentSkipListSet<>();
 
     @ReplicatedState
     final Map<String, Collection<Badge>> nestedBadges = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.raftify.replication.undo;
 
+import io.raftify.replication.undo.MutableKeys.Team;
 import org.jspecify.annotations.NullMarked;
 
 /** Where a command enters a {@link World}. */
@@ -114,12 +115,24 @@ final class WorldSteps {
     private void addKeys(Choice choice) {
         choice.use("linkedBadges", Shapes.BADGES, () -> world.linkedBadges)
                 .use("sortedBadges", Shapes.BADGES, () -> world.sortedBadges)
-                .use("teams", Shapes.TEAMS, () -> world.teams)
+                .step("teams", () -> turn.repeat(3, this::rankTeam))
                 .use("nestedBadges", Shapes.NESTED_BADGES, () -> world.nestedBadges)
                 .variable("byBadge", Shapes.BY_BADGE, () -> world.byBadge, value -> world.byBadge = value)
                 .variable("byList", Shapes.BY_LIST, () -> world.byList, value -> world.byList = value)
                 .variable("sets", Shapes.SETS, () -> world.sets, value -> world.sets = value)
                 .step("ranking", () -> turn.repeat(3, this::rank));
+    }
+
+    /** Reaches a team through the list, so that a rollback refills the ranking before the team's queue. */
+    private void rankTeam() {
+        if (world.teams.size() < 3) {
+            world.teams.add(new Team(turn.below(12)));
+        }
+        Team team = turn.pick(world.teams);
+        turn.see(world.rankedTeams.remove(team));
+        team.replaceBest(turn.below(12));
+        turn.see(world.rankedTeams.add(team));
+        turn.see(world.rankedTeams.toString());
     }
 
     /** Changes what the comparator of {@link World#ranking} reads. */
