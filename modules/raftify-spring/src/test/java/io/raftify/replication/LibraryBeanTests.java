@@ -175,17 +175,21 @@ class LibraryBeanTests {
 
     @Test
     void remoteClientsAndTheAtomicPropertyDoNotReachIt() {
-        runner.withPropertyValues("raftify.proposal.atomic=true").run(context -> {
-            JsonCaller remote = new JsonCaller(context, new JsonMapper());
-            assertThatThrownBy(() -> remote.command("latch.lock", "", "")).hasMessageContaining("no command");
-            assertThatThrownBy(() -> remote.query("latch.isLocked", "")).hasMessageContaining("no query");
+        context()
+                .withBean("latch", Latch.class)
+                .withPropertyValues("raftify.proposal.atomic=true")
+                .run(context -> {
+                    JsonCaller remote = new JsonCaller(context, new JsonMapper());
+                    assertThatThrownBy(() -> remote.command("latch.lock", "", ""))
+                            .hasMessageContaining("no command");
+                    assertThatThrownBy(() -> remote.query("latch.isLocked", "")).hasMessageContaining("no query");
 
-            context.getBean(SingleMemberNode.class).setFormatLevel(4);
-            context.getBean(Latch.class).lock();
-            assertThat(ReplicationTestSupport.commands(context.getBean(SingleMemberNode.class)))
-                    .map(CommandEnvelope::getAtomic)
-                    .containsExactly(false);
-        });
+                    context.getBean(SingleMemberNode.class).setFormatLevel(4);
+                    context.getBean(Latch.class).lock();
+                    assertThat(ReplicationTestSupport.commands(context.getBean(SingleMemberNode.class)))
+                            .map(CommandEnvelope::getAtomic)
+                            .containsExactly(false);
+                });
     }
 
     @LibraryBean
