@@ -1,8 +1,8 @@
 package io.raftify.replication;
 
 /**
- * What a command's method returned has more than 1,000,000 bytes when it is written. An outcome like every exception that
- * a command throws: the command was applied, and calling it again will not help.
+ * The serialized result of a command has more than 1,000,000 bytes. The command has failed as if it had thrown this exception, so an
+ * atomic one is rolled back. A retry with the same key gets the same exception.
  */
 public final class ResultTooLargeException extends RuntimeException {
 

@@ -21,16 +21,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.Validator;
 import reactor.core.publisher.Mono;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Each inner command writes and then refuses. The analysis takes it for one that checks first. */
+/** Each inner command writes and then refuses, in a way that resembles a command which checks first. */
+@NullMarked
 class UnseenHalfTests {
 
     static final class Refused extends RuntimeException {
@@ -302,7 +305,35 @@ class UnseenHalfTests {
         }
     }
 
-    // The analysis excludes a path that can run.
+    static class Rethrown extends PlainShop {
+        @Override
+        @ReplicatedCommand("shop.run")
+        public void run(String id) {
+            try {
+                seats.reserve(id);
+            } catch (Refused refused) {
+                failures++;
+                ReflectionUtils.rethrowRuntimeException(refused);
+            }
+        }
+    }
+
+    // A result of null follows a write.
+
+    static class Reassigned extends PlainShop {
+        @Override
+        @ReplicatedCommand("shop.run")
+        public void run(String id) {
+            orders.add(id);
+            String blocked = null;
+            if (id.length() < 2) {
+                blocked = id;
+            }
+            if (blocked != null) {
+                throw new Refused();
+            }
+        }
+    }
 
     static class MapToNull extends PlainShop {
         @Override
@@ -337,6 +368,8 @@ class UnseenHalfTests {
                 AsList.class,
                 FailOnError.class,
                 WritingSupplier.class,
+                Rethrown.class,
+                Reassigned.class,
                 MapToNull.class,
                 LastItem.class);
     }

@@ -58,12 +58,12 @@ record AtomicRules(List<Finding> findings, Map<Method, String> keptChanges, Inne
                 reach, writes, commands.stream().map(Command::entry).toList());
         List<Finding> found = new ArrayList<>();
         Findings findings = new Findings(reach, found);
-        NestedAtomicRule nested = new NestedAtomicRule(reach, commands, summaries);
+        NestedAtomicRule nested = new NestedAtomicRule(reach, commands, writes, summaries);
         commands.forEach(command -> nested.check(command, findings));
         reach.sites().forEach(new FacadeRule(reach, writes, findings)::check);
         return new AtomicRules(
                 found,
                 new KeptChanges(reach, summaries, nested).among(commands),
-                InnerCommands.of(reach, commands, writes, summaries, nested, complete));
+                InnerCommands.of(reach, commands, summaries, nested, complete));
     }
 }

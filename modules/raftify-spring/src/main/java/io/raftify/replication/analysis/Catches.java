@@ -46,6 +46,8 @@ final class Catches {
     private static final Pattern RECOVERY = Pattern.compile(
             "java/util/concurrent/\\w+ (exceptionally|handle)|reactor/core/publisher/Mono onError(Resume|Return|Complete)");
 
+    private static final Pattern RETHROW = Pattern.compile("(re|sneaky|wrapAnd)?[tT]hrow\\w*|propagate\\w*");
+
     /** A call that takes a callback. The receiver counts as the first argument. */
     private record Use(Call call, int argument) {}
 
@@ -168,6 +170,13 @@ final class Catches {
     /** Whether the instruction throws the exception that a handler has taken. No instruction is the source of that one. */
     static boolean rethrows(Site thrown) {
         return thrown.operand(0).insns.isEmpty();
+    }
+
+    /** Whether a library's method may throw an exception that a handler has taken, as Kotlin's {@code getOrThrow} does. */
+    static boolean mayRethrow(Site site) {
+        return site instanceof Call call
+                && call.isStatic()
+                && RETHROW.matcher(call.name()).matches();
     }
 
     private Stream<AbstractInsnNode> handlersOf(Site site, Site origin) {

@@ -4,6 +4,7 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.JumpInsnNode;
 import io.raftify.asm.tree.TryCatchBlockNode;
+import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Summary.Ending;
 import io.raftify.replication.analysis.Summary.Failure;
@@ -156,6 +157,9 @@ final class ControlFlow {
             }
             return;
         }
+        if (caught != null && Catches.mayRethrow(site)) {
+            fail(site, path.written(), caught.failure(), lines);
+        }
         Summary step = held != null && held.skips(site) ? Summary.RETURNS : steps.get(site.instruction());
         if (step == null) {
             step = summaries.apply(site);
@@ -198,13 +202,23 @@ final class ControlFlow {
             Site site, @Nullable Known before, @Nullable Boolean result, @Nullable Boolean operand) {
         Set<AbstractInsnNode> alternatives = tested.get(site.instruction());
         if (alternatives == null) {
-            return before;
+            return before != null && overwrites(site, before.source()) ? null : before;
         }
         Boolean value = result != null ? result : resultOf(site, operand);
         if (value != null) {
             return new Known(site.instruction(), value);
         }
         return before != null && alternatives.contains(before.source()) ? null : before;
+    }
+
+    /** Whether the instruction replaces the source's result in a local variable by another value. */
+    private static boolean overwrites(Site site, AbstractInsnNode source) {
+        return (site.opcode() == Opcodes.ASTORE || site.opcode() == Opcodes.ISTORE)
+                && site.before()
+                        .getLocal(((VarInsnNode) site.instruction()).var)
+                        .insns
+                        .contains(source)
+                && !site.operand(0).insns.contains(source);
     }
 
     private static @Nullable Boolean resultOf(Site site, @Nullable Boolean operand) {

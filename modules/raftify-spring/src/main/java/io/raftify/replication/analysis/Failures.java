@@ -177,13 +177,27 @@ final class Failures {
             return thrown(reach.sources(call.passed().get(0)), call).intoFuture();
         }
         Signature called = reach.signature(call);
-        Summary failures = Summary.NEVER;
+        Summary failures = suppliedTo(call);
         if (called != null) {
             for (Failure failure : accidents.computeIfAbsent(called, unused -> accidentsOf(call, called))) {
                 failures = failures.or(Summary.failing(failure, call));
             }
         }
         return failures;
+    }
+
+    /** A library may throw the exception that a lambda supplies to it, as {@code Errors.failOnError} does. */
+    private Summary suppliedTo(Call call) {
+        if (call.owner().startsWith("java/") || isHarmless(call)) {
+            return Summary.NEVER;
+        }
+        Summary supplied = creations(
+                        call.passed().stream().flatMap(reach::sources).filter(Callbacks::isLambda))
+                .map(this::failureFrom)
+                .filter(failure -> failure.type() != Throwable.class)
+                .map(failure -> Summary.failing(failure, call))
+                .reduce(Summary.NEVER, Summary::or);
+        return Catches.returnsFuture(call) ? supplied.intoFuture() : supplied;
     }
 
     private Class<?> typeOfAssertion(Call call) {

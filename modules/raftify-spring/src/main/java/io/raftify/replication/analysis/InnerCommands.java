@@ -2,7 +2,6 @@ package io.raftify.replication.analysis;
 
 import io.raftify.annotation.Deterministic;
 import io.raftify.replication.analysis.CallGraph.Body;
-import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.Summary.Lines;
 import java.lang.reflect.Method;
 import java.util.HashMap;
@@ -58,21 +57,13 @@ public final class InnerCommands {
 
     /** @param complete whether the analysis has read all code that commands can run */
     static InnerCommands of(
-            Reach reach,
-            List<Command> commands,
-            StateWrites writes,
-            Summaries summaries,
-            NestedAtomicRule rule,
-            boolean complete) {
-        Set<Node> writers =
-                reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
+            Reach reach, List<Command> commands, Summaries summaries, NestedAtomicRule rule, boolean complete) {
         boolean hasExcuses = reach.sites().map(Site::code).distinct().anyMatch(InnerCommands::isExcused);
         Map<Key, Facts> facts = new HashMap<>();
         for (Command command : commands) {
             List<Body> bodies = CommandPaths.bodiesOf(command.entry(), reach).toList();
             Summary summary = rule.summaryOf(command);
-            boolean mayWrite =
-                    !complete || summary.write().isPresent() || bodies.stream().anyMatch(writers::contains);
+            boolean mayWrite = !complete || rule.mayWrite(command);
             boolean reviewed = bodies.stream().map(reach::code).anyMatch(InnerCommands::isExcused);
             Optional<String> failure = bodies.isEmpty()
                     ? Optional.of("its code could not be analyzed")

@@ -45,11 +45,13 @@ final class NestedAtomicRule {
     private final MultiValueMap<Node, Command> byBody = new LinkedMultiValueMap<>();
     private final Map<Command, Summary> nested = new HashMap<>();
     private final CommandPaths paths;
+    private final Set<Node> writers;
 
     /** For each node that can lead to a command which writes and keeps its changes, one such command. */
     private final Map<Node, Command> reachedKeepers = new HashMap<>();
 
-    NestedAtomicRule(Reach reach, List<Command> commands, Summaries summaries) {
+    NestedAtomicRule(Reach reach, List<Command> commands, StateWrites writes, Summaries summaries) {
+        this.writers = reach.leadingTo(reach.sites().filter(writes::mayWrite).toList());
         this.reach = reach;
         this.summaries = summaries;
         for (Command command : commands) {
@@ -140,7 +142,7 @@ final class NestedAtomicRule {
                     && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, step.caught()));
             return listed ? Optional.of(clause + ", which can fail after a write") : Optional.empty();
         }
-        if (summary.write().isEmpty()) {
+        if (!mayWrite(inner)) {
             return Optional.empty();
         }
         return summary.find(ending -> ending.failure() != null
@@ -148,6 +150,12 @@ final class NestedAtomicRule {
                         && isTaken(ending.failure(), step.caught()))
                 .map(lines -> clause + ", and at level 5 an exception from " + Lines.placeOf(lines.failure())
                         + " fails it despite the catch");
+    }
+
+    /** False only if the code of the command certainly writes nothing. */
+    boolean mayWrite(Command command) {
+        return summaryOf(command).write().isPresent()
+                || CommandPaths.bodiesOf(command.entry(), reach).anyMatch(writers::contains);
     }
 
     Summary summaryOf(Command inner) {

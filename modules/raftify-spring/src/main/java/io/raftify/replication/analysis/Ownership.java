@@ -176,7 +176,21 @@ final class Ownership {
             followContent(step);
         } else {
             lost |= site.opcode() != Opcodes.ACONST_NULL;
+            if (site.opcode() == Opcodes.ANEWARRAY
+                    && trace.staysInMethod()
+                    && !step.path().isEmpty()) {
+                followElements(step);
+            }
         }
+    }
+
+    /** A new array, such as that of variable arguments, has what its method stores in it. */
+    private void followElements(Step array) {
+        Site creation = array.site();
+        creation.code().sites().stream()
+                .filter(store -> store.opcode() == Opcodes.AASTORE
+                        && store.operand(2).insns.contains(creation.instruction()))
+                .forEach(store -> trace.add(store.operand(0), Trace.rest(array.path()), array.calls()));
     }
 
     /** A container passes its elements to a lambda, also through a comparator. */

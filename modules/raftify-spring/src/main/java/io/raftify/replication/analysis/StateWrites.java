@@ -59,12 +59,14 @@ final class StateWrites {
             "java/util/(Collections (copy|replaceAll)|Arrays (setAll|parallel\\w+)|BitSet (and|andNot|or|xor))\\("
                     + "|java/lang/StringBu\\w+ reverse|java/util/\\w*Calendar roll|java/nio/\\w+Buffer put|java/lang/reflect/Array set");
     private static final Pattern FILLS_SECOND = Pattern.compile(
-            "java/\\S+ (drainTo|(toArray|nextBytes|read\\w*|get)(?=\\(\\[))\\(|kotlin/collections/\\w+ (copyInto|toCollection|\\w+To)[($]");
-    private static final Pattern CONTAINER_TYPE = Pattern.compile(
-            "\\[.*|java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Queue|Deque)|java/lang/Iterable");
+            "java/\\S+ (drainTo|(toArray|nextBytes|read\\w*|get)(?=\\(\\[))\\(|kotlin/collections/\\w+ (copyInto|toCollection|\\w+To)[($]"
+                    + "|java/lang/reflect/(Field set|Method invoke)");
+    private static final Pattern CHANGEABLE_TYPE = Pattern.compile(
+            "\\[.*|java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Queue|Deque)|java/lang/(Iterable|Object)");
     private static final Pattern READING_NAME = Pattern.compile(
             "<init>|(get|is|has|contains|to|as|of|copyOf|new|from|join|size|count|equals|hash|index|find|first|last|min|max|sum|format"
-                    + "|forEach|just|builder|write|union|intersection|difference|partition|concat|filter|transform|unmodifiable)([A-Z0-9]\\w*)?");
+                    + "|forEach|just|builder|write|union|intersection|difference|partition|concat|filter|transform|unmodifiable"
+                    + "|validate|check|require|compare|matches|convert|serialize|valueToTree|nullSafe|default|print)([A-Z0-9]\\w*)?");
 
     private record Part(SourceValue object, List<String> path) {}
 
@@ -117,7 +119,10 @@ final class StateWrites {
                 : write;
     }
 
-    /** An unknown library may change each array or collection that it receives, and the receiver of a method without a result. */
+    /**
+     * An unknown library may change each argument that it declares as an array, a collection or an {@code Object}, and the receiver of a
+     * method without a result.
+     */
     private static IntStream changedArguments(Call call) {
         if (call.name().equals("arraycopy")) {
             return IntStream.of(2);
@@ -139,7 +144,7 @@ final class StateWrites {
         return IntStream.range(0, call.arguments().size())
                 .filter(position -> position < first
                         ? call.descriptor().endsWith(")V")
-                        : CONTAINER_TYPE
+                        : CHANGEABLE_TYPE
                                 .matcher(types[position - first].getInternalName())
                                 .matches());
     }

@@ -315,18 +315,22 @@ final class Summaries {
                         ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
         }
+        Summary own = failures.ofLibrary(call);
         if (runs.endings().isEmpty()) {
-            return failures.ofLibrary(call).or(write);
+            return own.or(write);
         }
         Summary summary;
         if (!call.is(RUNS_ONCE)) {
             summary = runs.or(write).repeated();
         } else if (call.owner().equals("java/util/Optional") && call.name().equals("map")) {
-            summary = runs.withResult(true).or(Summary.RETURNS);
+            summary = runs.withResult(runs.returnsNull() ? null : true).or(Summary.RETURNS);
         } else {
-            summary = runs.or(Summary.RETURNS).then(write);
+            // A map removes the key for which its function returns null, and then returns null too.
+            summary = runs.or(Summary.RETURNS).then(runs.returnsNull() ? write.withResult(null) : write);
         }
-        return failures.ofLibrary(call).or(Catches.returnsFuture(call) ? summary.intoFuture() : summary);
+        Summary afterCallbacks = runs.then(own.filter(Summary.Ending::failsOnPurpose));
+        summary = summary.or(afterCallbacks);
+        return own.or(Catches.returnsFuture(call) ? summary.intoFuture() : summary);
     }
 
     private static boolean runsCallbacks(Call call) {

@@ -90,7 +90,7 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
         if (code.contains(type)) {
             return true;
         }
-        StackTraceElement[] trace = thrown.getStackTrace();
+        StackTraceElement[] trace = StackTraces.of(thrown);
         if (isFromKnownCreation(thrown, trace, owner)) {
             return true;
         }

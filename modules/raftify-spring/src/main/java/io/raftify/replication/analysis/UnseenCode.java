@@ -38,7 +38,7 @@ record UnseenCode(ApplicationCode code, Set<String> summarized, Set<String> impl
     /** Only the class decides if the stack trace lacks the command. */
     boolean hasThrown(Throwable thrown, Method command) {
         Class<?> owner = command.getDeclaringClass();
-        StackTraceElement[] trace = thrown.getStackTrace();
+        StackTraceElement[] trace = StackTraces.of(thrown);
         int end = 0;
         while (end < trace.length && !isOf(command, trace[end])) {
             end++;

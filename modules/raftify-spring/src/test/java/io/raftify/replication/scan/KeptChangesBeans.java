@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.lang3.Validate;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.util.Assert;
+import org.springframework.util.ObjectUtils;
 import reactor.core.publisher.Mono;
 
 /** Commands that can fail on purpose after a write, and their correct neighbors. They are analyzed, but never run. */
@@ -693,6 +694,26 @@ final class KeptChangesBeans {
                     : CompletableFuture.completedFuture(1L);
             count += result.join();
             return result;
+        }
+
+        @ReplicatedCommand("correct.mapped")
+        public long mapped(String id) {
+            return Optional.ofNullable(payments.get(id)).map(payment -> ++count).orElseThrow(Refused::new);
+        }
+
+        @ReplicatedCommand("correct.computed")
+        public void computed(String id) {
+            if (payments.computeIfPresent(id, (key, payment) -> payment) == null) {
+                throw new Refused();
+            }
+        }
+
+        @ReplicatedCommand("correct.read-by-library")
+        public void readByLibrary(String id) {
+            if (ObjectUtils.isEmpty(payments.get(id)) || ObjectUtils.nullSafeEquals(payments.get(id), id)) {
+                throw new Refused();
+            }
+            count++;
         }
 
         @ReplicatedCommand("correct.mono")

@@ -143,6 +143,21 @@ class NestedAtomicTests {
     }
 
     @TestComponent
+    class Counting(private val seats: Seats) {
+        @ReplicatedState
+        private var failures = 0
+
+        @ReplicatedCommand("counting.release")
+        fun release(holder: String) = runCatching { seats.release(holder) }.onFailure { failures++ }.getOrThrow()
+    }
+
+    @TestComponent
+    class Desk(private val counting: Counting) {
+        @ReplicatedCommand("desk.release")
+        fun release(holder: String) = runCatching { counting.release(holder) }.isSuccess
+    }
+
+    @TestComponent
     class Lists {
         @ReplicatedState
         private val lists = linkedMapOf<String, MutableList<String>>()
@@ -168,6 +183,13 @@ class NestedAtomicTests {
         }
 
         assertThat(output.all).doesNotContain("[ATOMIC]", "were not checked")
+    }
+
+    @Test
+    fun aFailureThatIsCountedAndThrownAgainCannotBeCaught() {
+        memberWith(Seats::class, Counting::class, Desk::class).run { context ->
+            assertThatThrownBy { context.getBean(Desk::class.java).release("eve") }.hasMessage("The holder has no seat.")
+        }
     }
 
     @Test
