@@ -6,8 +6,10 @@ import io.raftify.annotation.ReplicatedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /** Each member of {@link ConstantRefusalTests} loads these classes anew, as its own JVM would. */
+@NullMarked
 public final class ConstantRefusalBeans {
 
     private ConstantRefusalBeans() {}

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftify.testnode.SingleMemberNode;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -14,6 +15,7 @@ import org.springframework.core.OverridingClassLoader;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** The stack trace of a constant exception shows where its JVM has first used it, so it must not decide an outcome. */
+@NullMarked
 class ConstantRefusalTests {
 
     private static final String BEANS = "io.raftify.replication.ConstantRefusalBeans";

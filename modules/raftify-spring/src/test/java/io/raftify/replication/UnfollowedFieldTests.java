@@ -3,6 +3,7 @@ package io.raftify.replication;
 import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static io.raftify.replication.ReplicationTestSupport.findings;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -14,14 +15,14 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** A command changes a replicated field that the analysis of its code has not found. */
+@NullMarked
 class UnfollowedFieldTests {
-
-    private static boolean isReported(Class<?> bean) {
-        return !findings(context(bean)).isEmpty() || !advice(context(bean)).isEmpty();
-    }
 
     enum Channel {
         CARD,
@@ -79,9 +80,6 @@ class UnfollowedFieldTests {
 
     @Test
     void visitorOfAStoredValueWithAnOpenTypeIsRolledBack() {
-        if (isReported(Till.class)) {
-            return;
-        }
         context(Till.class).run(context -> {
             Till till = context.getBean(Till.class);
             till.add("a", 5);
@@ -132,9 +130,6 @@ class UnfollowedFieldTests {
 
     @Test
     void helperThatHoldsTheObjectOfAFieldIsRolledBack() {
-        if (isReported(Books.class)) {
-            return;
-        }
         context(Books.class).run(context -> {
             Books books = context.getBean(Books.class);
 
@@ -145,19 +140,61 @@ class UnfollowedFieldTests {
     }
 
     @Test
-    void helperThatHoldsTheObjectOfAFieldWorksAfterARestore() {
-        if (isReported(Books.class)) {
-            return;
+    void helperThatHoldsAnObjectWhichARestoreReplacesIsReported() {
+        assertThat(advice(context(Books.class))).contains("Poster.ledger", "keeps the old one");
+    }
+
+    static class Shelves {
+        @ReplicatedState
+        private final Map<Integer, List<Integer>> shelves = new TreeMap<>(Map.of(1, new ArrayList<>()));
+
+        private final List<Integer> first = requireNonNull(shelves.get(1));
+
+        @ReplicatedCommand("shelves.add")
+        public void add(int item) {
+            first.add(item);
         }
-        context(Books.class).run(context -> {
-            Books books = context.getBean(Books.class);
+    }
+
+    @Test
+    void fieldThatHoldsANestedCollectionIsReported() {
+        assertThat(advice(context(Shelves.class))).contains("Shelves.first", "keeps the old one");
+    }
+
+    record Numbering(AtomicLong last, List<Long> issued) {
+        long next() {
+            issued.add(last.incrementAndGet());
+            return last.get();
+        }
+    }
+
+    static class Invoices {
+        @ReplicatedState
+        private final AtomicLong last = new AtomicLong();
+
+        @ReplicatedState
+        private final List<Long> issued = new ArrayList<>();
+
+        private final Numbering numbering = new Numbering(last, issued);
+
+        @ReplicatedCommand("invoices.issue")
+        public long issue() {
+            return numbering.next();
+        }
+    }
+
+    @Test
+    void helperMayHoldTheCollectionOrTheAtomicHolderOfAField() {
+        assertThat(findings(context(Invoices.class)) + advice(context(Invoices.class)))
+                .isEmpty();
+        context(Invoices.class).run(context -> {
+            Invoices invoices = context.getBean(Invoices.class);
             SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            books.post(List.of(1L));
-            node.restore(node.writeSnapshot());
+            byte[] empty = node.writeSnapshot();
+            invoices.issue();
+            node.restore(empty);
 
-            books.post(List.of(2L));
-
-            assertThat(books.postings()).containsExactly(1L, 2L);
+            assertThat(invoices.issue()).isOne();
         });
     }
 }

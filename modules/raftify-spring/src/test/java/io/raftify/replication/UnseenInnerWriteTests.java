@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 
 /** Half of an inner command never stays: either the start reports it, or the outer command fails. */
+@NullMarked
 class UnseenInnerWriteTests {
 
     static final class Refused extends RuntimeException {
@@ -70,7 +72,9 @@ class UnseenInnerWriteTests {
                     () -> assertThat(context.getBean(Batch.class).run()).isOne());
 
             assertThat(told instanceof AssertionError).isFalse();
-            assertThat(inner.show()).as("no finding, and the caller got %s", told).isEqualTo(before);
+            assertThat(inner.show())
+                    .as("no finding, and the caller got %s", told)
+                    .isEqualTo(before);
         });
     }
 

@@ -187,11 +187,12 @@ final class Callbacks {
                         .forEach(found::add);
             } else if (field != null && !isContainer(field.getType())) {
                 heldBy(field).map(held -> inStage(held, stage)).forEach(found::add);
-            } else if (source instanceof Call call
-                    && Catches.isLazy(call)
-                    && reach.bodies(call).isEmpty()
-                    && stages.add(call)) {
+            } else if (source instanceof Call call && Catches.isLazy(call) && stages.add(call)) {
                 call.arguments().forEach(operand -> collect(operand, current, call, stages, found));
+                for (Code helper : reach.targets(call)) {
+                    Invocation returning = new Invocation(helper, Object.class, Map.of());
+                    helper.results().forEach(result -> collect(result, returning, stage, stages, found));
+                }
             }
         }
     }

@@ -130,6 +130,11 @@ enum Cause {
             "changes an object that is not replicated",
             "a restart loses the change.",
             "Keep that data in a @ReplicatedState field, and change it in a @ReplicatedCommand of its bean."),
+    ALIAS(
+            Kind.UNREPLICATED,
+            "reaches an object of the state through a field that is not replicated",
+            "a member that loads a snapshot gets a new object, and that field keeps the old one.",
+            "Get the object from its replicated field in each call, and pass it as an argument."),
     UNREPLICATED_QUEUE(
             Kind.UNREPLICATED,
             "feeds a queue that is not replicated",

@@ -64,6 +64,9 @@ final class Failures {
                     + "|\\S+/(Log|Logger) |io/raftify/annotation/CommandContext (time|index|term|commandId|proposer)"
                     + "|kotlin/(jvm/internal/Intrinsics |ResultKt |coroutines/)");
 
+    private static final Pattern NEVER_RETURNS_NULL = Pattern.compile(
+            "java/(lang/(invoke/|String|Boolean |Integer |Long |Double )|math/|time/)|java/\\S+ (of|copyOf|toList|collect|merge)\\(");
+
     private static final Pattern CALCULATES = Pattern.compile("java/(lang/(Strict)?Math|math/\\w+) (?!<init>)");
     private static final Pattern UNBOXES = Pattern.compile("java/lang/\\w+ \\w+Value\\(\\)");
     private static final Pattern USES_COLLECTION = Pattern.compile(
@@ -159,6 +162,25 @@ final class Failures {
     private boolean isNeverNull(Site source) {
         Field field = reach.field(source);
         return source.opcode() == Opcodes.NEW || (field != null && reach.isLongLived(field));
+    }
+
+    /** Whether the function that is the call's last argument may return null. One that returns its own argument does not count. */
+    boolean suppliesNull(Call call) {
+        List<Site> functions =
+                reach.sources(call.passed().get(call.passed().size() - 1)).toList();
+        return !functions.stream().allMatch(Callbacks::isLambda)
+                || !creations(functions.stream()).allMatch(this::yieldsObject);
+    }
+
+    private boolean yieldsObject(Site source) {
+        if (source instanceof Call call) {
+            int result = Type.getReturnType(call.descriptor()).getSort();
+            return result < Type.ARRAY || call.is(NEVER_RETURNS_NULL);
+        }
+        boolean readsObject = source.instruction() instanceof FieldInsnNode field
+                ? field.desc.length() > 1 && source.opcode() == Opcodes.GETFIELD
+                : source.opcode() == Opcodes.AALOAD;
+        return !readsObject && source.opcode() != Opcodes.ACONST_NULL;
     }
 
     /** The failures of a library's method. */

@@ -55,7 +55,12 @@ final class Ownership {
 
     private static final Pattern HAS_FALLBACK =
             Pattern.compile("java/util/\\S+ (orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
+    private static final Pattern RETURNS_RECEIVER =
+            Pattern.compile("java/(lang/StringBu\\w+ (append|insert)|util/StringJoiner add)\\(");
     private static final Pattern CREATES_RESULT = Pattern.compile("\\S+ (collect|clone)\\(");
+    private static final Pattern CREATES_CONTAINER = Pattern.compile(
+            "\\S+ (collect|clone|copyOf\\w*|to\\w*(List|Set|Map|Array)|new\\w*(List|Set|Map|Deque)\\w*|create|\\w+(List|Set|Map)Of)\\("
+                    + "|java/util/EnumSet |java/lang/String |\\S+/jackson/\\S+ (create\\w+Node|deepCopy|read\\w+|valueToTree)\\(");
     private static final Pattern GROUPS = Pattern.compile("java/util/stream/Collectors (grouping|partitioning)By");
 
     private final Reach reach;
@@ -115,10 +120,12 @@ final class Ownership {
 
     /** Whether the object can only be a new one or a part of {@link #arguments()}. Call {@link #throughLibraries} first. */
     boolean isNewOrArgument() {
-        return roots.isEmpty()
-                && !lost
-                && !trace.exceedsBounds()
-                && containers.stream().noneMatch(this::mayHaveOtherContent);
+        return roots.isEmpty() && !isLost();
+    }
+
+    /** Whether the object may have an origin that the trace has not found. Call {@link #throughLibraries} first. */
+    boolean isLost() {
+        return lost || trace.exceedsBounds() || containers.stream().anyMatch(this::mayHaveOtherContent);
     }
 
     /** Whether a library passes the elements of the call's first argument to a callback. */
@@ -261,9 +268,11 @@ final class Ownership {
             return;
         }
         if (!path.isEmpty()) {
-            containers.add(step);
+            addContainer(step);
         }
-        if (call.is(HAS_FALLBACK)) {
+        if (call.is(RETURNS_RECEIVER)) {
+            trace.add(call.receiver(), path, step.calls());
+        } else if (call.is(HAS_FALLBACK)) {
             trace.add(call.passed().get(call.passed().size() - 1), path, step.calls());
         } else if (call.is(MAPS) && !path.isEmpty()) {
             List<Site> functions =
@@ -273,11 +282,38 @@ final class Ownership {
                 call.arguments().forEach(operand -> trace.add(operand, path, step.calls()));
             }
         } else if (!isKnown(call, path)) {
-            lost |= !(path.isEmpty() && call.name().equals("clone"));
+            lost |= !(path.isEmpty() ? createsContainer(call) : path.size() == 1 && createsGroups(call));
             if (mayYieldOperand(call, path)) {
                 call.arguments().forEach(operand -> trace.add(operand, within(ELEMENT, path), step.calls()));
             }
         }
+    }
+
+    private void addContainer(Step container) {
+        containers.add(container);
+        if (trace.staysInMethod()) {
+            container
+                    .site()
+                    .callsOnResult()
+                    .filter(call -> call.name().equals("computeIfAbsent") && !call.isLater())
+                    .forEach(call -> trace.add(call.passed().get(1), Trace.rest(container.path()), container.calls()));
+        }
+    }
+
+    /** Whether the elements of the call's result are new lists. */
+    private boolean createsGroups(Call call) {
+        return callsPassedTo(call)
+                .anyMatch(
+                        collector -> collector.is(GROUPS) && collector.passed().size() == 1);
+    }
+
+    /** A collector with a factory of the application can fill an existing collection. */
+    private boolean createsContainer(Call call) {
+        return call.is(CREATES_CONTAINER)
+                && callsPassedTo(call)
+                        .flatMap(collector ->
+                                collector.name().equals("toCollection") ? callsPassedTo(collector) : Stream.empty())
+                        .allMatch(factory -> factory.name().equals("<init>"));
     }
 
     private void followResultOf(Call lambda, List<String> path, List<Call> calls) {
@@ -347,7 +383,7 @@ final class Ownership {
                 || (isNew && (!container.calls().isEmpty() || container.path().size() > 1))
                 || site.callsOnResult()
                         .anyMatch(user -> WriteRule.changesFirstArgument(user)
-                                && !user.name().matches("sort|remove\\w*")
+                                && !user.name().matches("sort|remove\\w*|computeIfAbsent")
                                 && !(isNew && user.is(ADDS)));
     }
 
@@ -369,7 +405,7 @@ final class Ownership {
             return;
         }
         indirect = true;
-        containers.add(created);
+        addContainer(created);
         created.site().callsOnResult().forEach(call -> {
             if (call.is(ADDS) && !call.passed().isEmpty()) {
                 boolean all = call.name().equals("<init>") || call.name().endsWith("All");

@@ -56,6 +56,9 @@ final class Rules {
         queries.sites().forEach(site -> writes.checkInQuery(site, commands));
         commands.sites().forEach(new ConstantRule(commands, inCommands)::check);
         queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
+        AliasRule aliases = new AliasRule(commands.state().marked());
+        commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
+        queries.sites().forEach(site -> aliases.check(queries, site, inQueries));
         commands.sites().forEach(site -> derived.check(commands, site, inCommands));
         queries.sites().forEach(site -> derived.check(queries, site, inQueries));
         return needsGrading()

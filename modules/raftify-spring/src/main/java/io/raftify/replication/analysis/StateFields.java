@@ -7,10 +7,12 @@ import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.Subclasses;
+import io.raftify.replication.encoding.containers.AtomicHolder;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -38,6 +40,7 @@ final class StateFields {
     private final Set<String> beanClasses = new HashSet<>();
     private final Set<Class<?>> streamedClasses = new HashSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<Object> marked = new ArrayList<>();
     private final Set<Class<?>> inState = new LinkedHashSet<>();
     private final Set<Class<?>> inCommands = new LinkedHashSet<>();
     private final Set<Class<?>> inRows = new HashSet<>();
@@ -54,9 +57,13 @@ final class StateFields {
             }
             for (Field field : bean.state()) {
                 fields.add(field);
-                Stream.ofNullable(HeldObjects.valueOf(field, bean.target()))
-                        .filter(StateFields::hasIdentity)
-                        .forEach(objects::add);
+                Object value = HeldObjects.valueOf(field, bean.target());
+                if (value != null && hasIdentity(value)) {
+                    objects.add(value);
+                }
+                if (value != null && field.isAnnotationPresent(ReplicatedState.class)) {
+                    marked.add(value);
+                }
                 addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState, users);
                 if (field.getType().getName().equals("io.raftify.replication.StoredMap")) {
                     addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows, users);
@@ -73,7 +80,8 @@ final class StateFields {
 
     /** Unrelated fields share small numbers, constants and empty collections. */
     private static boolean hasIdentity(Object value) {
-        return !BeanUtils.isSimpleValueType(value.getClass()) && !HeldObjects.isShared(value);
+        return AtomicHolder.of(value.getClass()) != null
+                || (!BeanUtils.isSimpleValueType(value.getClass()) && !HeldObjects.isShared(value));
     }
 
     private void addParameters(Method method, Class<?> bean, Set<Class<?>> found) {
@@ -143,6 +151,11 @@ final class StateFields {
     /** Whether a replicated field holds this very object. */
     boolean holds(Object object) {
         return objects.contains(object);
+    }
+
+    /** The values of the fields with {@code @ReplicatedState}. */
+    List<Object> marked() {
+        return marked;
     }
 
     boolean isOfABean(Field field) {

@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds what one instruction writes, of all that a rollback undoes. An object of a class that the state has counts as a part of the state,
- * unless the command has provably created it or received it as a copy.
+ * Finds what one instruction writes, of all that a rollback undoes. An object of unknown origin counts as a part of the state.
  */
 @NullMarked
 final class StateWrites {
@@ -57,6 +56,7 @@ final class StateWrites {
 
     private static final Pattern FILLS_FIRST = Pattern.compile(
             "java/util/(Collections (copy|replaceAll)|Arrays (setAll|parallel\\w+)|BitSet (and|andNot|or|xor))\\("
+                    + "|java/util/concurrent/atomic/\\w+ (\\w*[rR]eset|compareAndExchange|weakCompareAndSet)"
                     + "|java/lang/StringBu\\w+ reverse|java/util/\\w*Calendar roll|java/nio/\\w+Buffer put|java/lang/reflect/Array set");
     private static final Pattern FILLS_SECOND = Pattern.compile(
             "java/\\S+ (drainTo|(toArray|nextBytes|read\\w*|get)(?=\\(\\[))\\(|kotlin/collections/\\w+ (copyInto|toCollection|\\w+To)[($]"
@@ -149,11 +149,6 @@ final class StateWrites {
                                 .matches());
     }
 
-    /** What a write to a part of an object of unknown origin changes. */
-    static Set<Target> ofUnknownObject(List<String> path) {
-        return path.contains(ENTITY) ? Set.of(Written.STATE) : Set.of();
-    }
-
     /** The values that a call receives. */
     @FunctionalInterface
     interface Operands {
@@ -172,7 +167,7 @@ final class StateWrites {
         Ownership ownership = new Ownership(reach, Trace.inMethod(reach, object, withoutEntity(path)), this::isRoot);
         if (hasStateRoot(ownership)
                 || hasStateRoot(ownership.throughLibraries())
-                || (isEntity && !ownership.isNewOrArgument())) {
+                || (isEntity ? !ownership.isNewOrArgument() : ownership.isLost())) {
             return Set.of(Written.STATE);
         }
         Set<Target> targets = argumentsOf(ownership, isEntity);
@@ -248,7 +243,7 @@ final class StateWrites {
                 .findFirst()
                 .filter(user -> reach.bodies(user).isEmpty() && Ownership.passesElements(user))
                 .map(user -> targetsOf(user.arguments().get(0), Ownership.fromContainer(part.path())))
-                .orElseGet(() -> ofUnknownObject(part.path()));
+                .orElse(Set.of(Written.STATE));
     }
 
     /** Whether the object may be a part of the state, in any command that runs its method. */

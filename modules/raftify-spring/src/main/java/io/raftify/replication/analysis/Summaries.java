@@ -323,10 +323,12 @@ final class Summaries {
         if (!call.is(RUNS_ONCE)) {
             summary = runs.or(write).repeated();
         } else if (call.owner().equals("java/util/Optional") && call.name().equals("map")) {
-            summary = runs.withResult(runs.returnsNull() ? null : true).or(Summary.RETURNS);
+            Summary emptied = failures.suppliesNull(call) ? runs.withResult(false) : Summary.NEVER;
+            summary = runs.withResult(true).or(emptied).or(Summary.RETURNS);
         } else {
             // A map removes the key for which its function returns null, and then returns null too.
-            summary = runs.or(Summary.RETURNS).then(runs.returnsNull() ? write.withResult(null) : write);
+            boolean mayRemove = call.name().equals("computeIfPresent") && failures.suppliesNull(call);
+            summary = runs.or(Summary.RETURNS).then(mayRemove ? write.withResult(null) : write);
         }
         Summary afterCallbacks = runs.then(own.filter(Summary.Ending::failsOnPurpose));
         summary = summary.or(afterCallbacks);
@@ -343,7 +345,7 @@ final class Summaries {
     private Operands elementsOf(@Nullable Call user) {
         return (position, path) -> user != null && Ownership.passesElements(user)
                 ? writes.targetsOf(user.arguments().get(0), Ownership.fromContainer(path))
-                : StateWrites.ofUnknownObject(path);
+                : Set.of(Written.STATE);
     }
 
     /**

@@ -212,11 +212,6 @@ record Summary(Map<Ending, Lines> endings) {
         return find(ending -> ending.written() == Written.STATE);
     }
 
-    /** Whether a path is known to return null or false. */
-    boolean returnsNull() {
-        return find(ending -> Boolean.FALSE.equals(ending.result())).isPresent();
-    }
-
     Stream<Failure> failuresOnPurpose() {
         return endings.keySet().stream()
                 .flatMap(ending -> Stream.ofNullable(ending.failure()))

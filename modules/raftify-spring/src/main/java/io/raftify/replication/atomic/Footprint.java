@@ -63,6 +63,7 @@ public final class Footprint {
     private final Set<Class<?>> types = new HashSet<>();
     private final int maxTypes;
     private boolean open;
+    private boolean openStoredValues;
 
     Footprint() {
         this(MAX_TYPES);
@@ -146,6 +147,7 @@ public final class Footprint {
         Footprint immutable = new Footprint();
         stored.forEach(immutable::add);
         classes.addAll(immutable.classes);
+        openStoredValues |= immutable.open;
     }
 
     /** Adds any object of the type, and all that it refers to. */
@@ -234,6 +236,11 @@ public final class Footprint {
     /** Whether a declared type, such as an interface, hides what it refers to. */
     public boolean isOpen() {
         return open;
+    }
+
+    /** The same for the keys and values of stored maps. */
+    boolean hasOpenStoredValues() {
+        return openStoredValues;
     }
 
     /** Every declared type, except those inside stored maps. */

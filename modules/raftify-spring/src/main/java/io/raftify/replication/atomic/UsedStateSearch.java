@@ -47,7 +47,7 @@ final class UsedStateSearch extends CommandReach {
     private record Holder(BeanFootprint bean, Field field) {}
 
     /** The containers with which the replicated fields begin. Other objects may have got them before the start. */
-    private final IdentityHashMap<Object, Holder> ownContainers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Holder> ownObjects = new IdentityHashMap<>();
 
     private final Map<String, Map<Field, Use>> fields = new HashMap<>();
     private final Set<String> streamed = new HashSet<>();
@@ -59,7 +59,7 @@ final class UsedStateSearch extends CommandReach {
             BiPredicate<Class<?>, String> confined) {
         super(beans, command, listener -> new CallGraph(files, listener, UsedStateSearch::isDetached, confined));
         for (BeanFootprint bean : beans) {
-            bean.ownContainers().forEach((field, container) -> ownContainers.put(container, new Holder(bean, field)));
+            bean.ownObjects().forEach((field, object) -> ownObjects.put(object, new Holder(bean, field)));
         }
     }
 
@@ -133,6 +133,15 @@ final class UsedStateSearch extends CommandReach {
         return value.getClass().getEnclosingClass() == Collections.class;
     }
 
+    /** A stored value cannot change, but its methods can call back into the command. */
+    @Override
+    void instantiate(Footprint values, String name) {
+        if (values.hasOpenStoredValues()) {
+            throw new UnknownReachException(name + " can store objects of any class");
+        }
+        super.instantiate(values, name);
+    }
+
     @Override
     void useUnmarked(BeanFootprint bean) {
         if (bean.isStreamed()) {
@@ -155,12 +164,12 @@ final class UsedStateSearch extends CommandReach {
     /** A range of a sorted set has the class of that set, so it cannot be told from a set of its own. */
     @Override
     boolean isOnlyData(Object value) {
-        return super.isOnlyData(value) && !ownContainers.containsKey(value) && !(value instanceof SortedSet);
+        return super.isOnlyData(value) && !ownObjects.containsKey(value) && !(value instanceof SortedSet);
     }
 
     @Override
     void follow(Field field, Object value) {
-        Holder holder = ownContainers.get(value);
+        Holder holder = ownObjects.get(value);
         if (holder != null) {
             use(holder.bean(), holder.field(), Use.ALIAS);
         } else if (isDetached(value.getClass())) {

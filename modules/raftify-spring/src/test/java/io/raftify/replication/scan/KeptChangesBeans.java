@@ -10,6 +10,7 @@ import io.raftify.replication.journal.Journal;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +20,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -711,6 +713,25 @@ final class KeptChangesBeans {
         @ReplicatedCommand("correct.read-by-library")
         public void readByLibrary(String id) {
             if (ObjectUtils.isEmpty(payments.get(id)) || ObjectUtils.nullSafeEquals(payments.get(id), id)) {
+                throw new Refused();
+            }
+            count++;
+        }
+
+        @ReplicatedCommand("correct.local-containers")
+        public void localContainers(List<String> ids) {
+            List<String> known = ids.stream().filter(payments::containsKey).collect(Collectors.toList());
+            known.sort(null);
+            Set<String> distinct = ids.stream().collect(Collectors.toCollection(TreeSet::new));
+            distinct.removeAll(known);
+            StringBuilder message = new StringBuilder();
+            distinct.forEach(id -> message.append(id).append(' '));
+            Map<Integer, List<String>> byLength = new HashMap<>();
+            for (String id : ids) {
+                byLength.computeIfAbsent(id.length(), length -> new ArrayList<>())
+                        .add(id);
+            }
+            if (!message.isEmpty() || byLength.isEmpty()) {
                 throw new Refused();
             }
             count++;

@@ -1,0 +1,73 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.annotation.ReplicatedState;
+import io.raftify.asm.Opcodes;
+import io.raftify.replication.encoding.containers.AtomicHolder;
+import io.raftify.replication.stored.RangeMap;
+import io.raftify.replication.types.ValueType;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Finds a field outside the state that keeps a mutable object of the initial state. The restore of a snapshot fills the collection or the
+ * atomic holder of a replicated field in place, but replaces its elements and any other object.
+ */
+@NullMarked
+final class AliasRule {
+
+    /** A constructor that adds more elements to one collection is unlikely to keep one of them. */
+    private static final int MAX_ELEMENTS = 1_000;
+
+    private final Set<Object> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** Takes the values of the replicated fields. */
+    AliasRule(List<Object> roots) {
+        roots.stream()
+                .flatMap(AliasRule::replacedIn)
+                .filter(AliasRule::isMutable)
+                .forEach(replaced::add);
+        roots.stream().filter(AliasRule::isFilledInPlace).forEach(replaced::remove);
+    }
+
+    private static boolean isFilledInPlace(Object root) {
+        return root instanceof Map || root instanceof Collection || AtomicHolder.of(root.getClass()) != null;
+    }
+
+    private static Stream<?> replacedIn(Object root) {
+        if (root instanceof RangeMap) {
+            return Stream.empty();
+        } else if (root instanceof Map<?, ?> map) {
+            return map.values().stream().limit(MAX_ELEMENTS);
+        } else if (root instanceof Collection<?> elements) {
+            return elements.stream().limit(MAX_ELEMENTS);
+        }
+        return Stream.of(root);
+    }
+
+    private static boolean isMutable(@Nullable Object value) {
+        return value != null
+                && !HeldObjects.isShared(value)
+                && !ValueType.of(ResolvableType.forClass(value.getClass())).isImmutable();
+    }
+
+    void check(Reach reach, Site site, Findings findings) {
+        Field field = site.opcode() == Opcodes.GETFIELD ? reach.field(site) : null;
+        if (field == null
+                || field.isAnnotationPresent(ReplicatedState.class)
+                || reach.state().isStreamed(field)) {
+            return;
+        }
+        if (reach.objects().valuesOf(field).stream().anyMatch(replaced::contains)) {
+            findings.advise(Cause.ALIAS, site, WriteRule.nameOf(field));
+        }
+    }
+}
