@@ -41,7 +41,8 @@ final class CommandChanges {
     void begin(boolean atomic) {
         commands++;
         writes = 0;
-        undo = atomic ? new ArrayDeque<>() : null;
+        // Most commands write to no stored map.
+        undo = atomic ? new ArrayDeque<>(0) : null;
     }
 
     /** Identifies the command that the current thread runs; 0 if it runs none. */
