@@ -41,7 +41,7 @@ class DeterminismTests {
                 arguments(Asleep.class, "uses other threads (Thread.sleep(long))", Sequential.class),
                 arguments(FileReading.class, "does I/O (Files.readString(Path))", ContentGiven.class),
                 arguments(Http.class, "does I/O (RestClient.get())", AnswerGiven.class),
-                arguments(DefaultLocale.class, "(String.toUpperCase())", RootLocale.class),
+                arguments(DefaultLocale.class, "(Locale.getDefault())", RootLocale.class),
                 arguments(EnumHash.class, "uses the identity of an object", EnumName.class),
                 arguments(IdentityHash.class, "uses the identity of an object", EnumName.class),
                 arguments(HashMapOrder.class, "('stock', a HashMap, by Set.iterator())", TreeMapOrder.class),

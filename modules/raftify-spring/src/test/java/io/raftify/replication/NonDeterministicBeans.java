@@ -272,11 +272,10 @@ final class NonDeterministicBeans {
         }
     }
 
-    @SuppressWarnings({"StringCaseLocaleUsage", "DefaultLocale"})
     static class DefaultLocale extends State {
         @ReplicatedCommand("name")
         public void name(String name) {
-            last = name.toUpperCase();
+            last = name.toUpperCase(Locale.getDefault());
         }
     }
 

@@ -133,23 +133,24 @@ public final class ApplicationAnalysis {
                             entries.keySet().stream(),
                             state.constructedClasses().flatMap(this::constructorsOf))
                     .toList());
+            boolean commandsAreRead = unread.isEmpty();
+            Reach queries = collaborators.reachOf(Stream.concat(
+                            entries(application, Application.Bean::queries).keySet().stream(),
+                            state.implicitMethods().map(Signature::exactly))
+                    .toList());
             Settings settings = new Settings(commands);
             Rules rules = new Rules(commands, settings);
-            findings.addAll(rules.checkCommands());
+            findings.addAll(rules.checkCommands(queries));
             commands.calls().filter(call -> call.is(NAMES_TASK)).forEach(call -> addTask(commands, call));
             rules.inCommands()
                     .sites()
                     .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
             addNestedCalls(commands, rules.inCommands(), rules.inputs());
             transientReads = new TransientReads(commands).find();
-            atomicRules = AtomicRules.check(commands, unread.isEmpty(), atomicRules);
+            atomicRules = AtomicRules.check(commands, commandsAreRead, atomicRules);
             findings.addAll(atomicRules.findings());
             unfitForJournals = JournalRule.unfitCommands(commands);
 
-            Reach queries = collaborators.reachOf(Stream.concat(
-                            entries(application, Application.Bean::queries).keySet().stream(),
-                            state.implicitMethods().map(Signature::exactly))
-                    .toList());
             findings.addAll(rules.checkWith(queries));
             state.users()
                     .forEach((value, bean) -> unfitDerivedFields

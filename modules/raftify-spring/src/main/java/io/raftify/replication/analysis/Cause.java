@@ -3,6 +3,9 @@ package io.raftify.replication.analysis;
 import io.raftify.annotation.Deterministic.Kind;
 import io.raftify.replication.bytecode.NondeterministicCalls;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Why something in a replicated bean could make members differ, and what to write instead. */
@@ -258,6 +261,11 @@ enum Cause {
             "Call CommandContext.publish(event), and pass the event on in an @EventListener. Also listen for Resync, and then reload"
                     + " with a query. For work that must happen, schedule a @LeaderEffect.";
 
+    private static final Pattern CHANGES_CASE = Pattern.compile("java/lang/String to(Lower|Upper)Case\\(\\)");
+
+    /** The JDK changes the case of letters alike in all other languages. */
+    private static final Set<String> LANGUAGES_WITH_OWN_CASES = Set.of("tr", "az", "lt");
+
     private final Kind kind;
     private final String what;
     private final String why;
@@ -275,6 +283,10 @@ enum Cause {
 
     /** The causes that list the call, whether it is well known or not. */
     static Stream<Cause> of(String call) {
+        if (CHANGES_CASE.matcher(call).lookingAt()
+                && !LANGUAGES_WITH_OWN_CASES.contains(Locale.getDefault().getLanguage())) {
+            return Stream.empty();
+        }
         return Stream.of(values()).filter(cause -> cause.calls.stream().anyMatch(each -> each.contains(call)));
     }
 

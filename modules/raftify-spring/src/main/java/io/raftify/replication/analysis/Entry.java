@@ -96,8 +96,14 @@ final class Entry {
         return code;
     }
 
+    /** Whether no caller relies on what it reads. The methods of {@code Object} are usually generated. */
+    boolean decidesNothing() {
+        return isUnusedHelper()
+                || code.signature().matches("toString\\(\\).*|hashCode\\(\\)I|equals\\(Ljava/lang/Object;\\)Z");
+    }
+
     /** Whether it is a helper that this bean does not call, such as one of a base class for other repositories. */
-    boolean isUnusedHelper() {
+    private boolean isUnusedHelper() {
         boolean inherited =
                 !code.owner().name.equals(Type.getInternalName(program.classes().bean()));
         return kind == Kind.PLAIN

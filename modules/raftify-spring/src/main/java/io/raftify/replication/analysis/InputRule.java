@@ -60,6 +60,7 @@ final class InputRule {
     private final Settings settings;
     private final SettingValues settingValues;
     private final OwnCode own;
+    private final ExceptionHashes exceptionHashes;
     private final Map<Signature, Optional<Cause>> causes = new HashMap<>();
     private final List<Site> external = new ArrayList<>();
 
@@ -69,6 +70,7 @@ final class InputRule {
         this.settings = settings;
         this.settingValues = new SettingValues(reach, settings);
         this.own = findings.own();
+        this.exceptionHashes = new ExceptionHashes(reach);
     }
 
     /** The checked calls that do I/O or run unknown code, also those in {@code @Deterministic} methods. */
@@ -344,7 +346,7 @@ final class InputRule {
         }
         if (cause == Cause.IDENTITY) {
             // A generated hashCode calls that of each field. The order of hash tables has its own rule.
-            return call.code().name().startsWith("hashCode") && call.isVirtual();
+            return (call.code().name().startsWith("hashCode") && call.isVirtual()) || exceptionHashes.neverRuns(call);
         }
         return call.is(FORMATS)
                 && (isOnlyAMessage(call)

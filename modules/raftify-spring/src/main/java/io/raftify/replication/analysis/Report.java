@@ -34,7 +34,7 @@ final class Report {
     void find(Set<Kind> when, Cause cause, Site site, String detail) {
         if (entriesTo(site)
                 .anyMatch(entry -> when.contains(entry.kind())
-                        && !(cause == Cause.LOCAL_READ && entry.isUnusedHelper())
+                        && !(cause == Cause.LOCAL_READ && entry.decidesNothing())
                         && entry.reachesUnreviewed(site.code(), cause.kind()))) {
             add(cause, site, detail);
         }

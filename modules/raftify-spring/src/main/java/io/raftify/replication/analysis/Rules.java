@@ -38,14 +38,15 @@ final class Rules {
     }
 
     /** Runs the rules for what commands read and change, and returns their findings. */
-    List<Finding> checkCommands() {
+    List<Finding> checkCommands(Reach queries) {
         found.clear();
         commands.sites().forEach(inputs::check);
         DefaultTexts texts = new DefaultTexts(commands);
         WriteRule writes = new WriteRule(commands, inCommands);
-        commands.sites().forEach(site -> writes.checkInCommand(site, texts));
+        HarmlessWrites harmless = new HarmlessWrites(commands, queries);
+        commands.sites().forEach(site -> writes.checkInCommand(site, texts, harmless));
         commands.calls().forEach(new SinkRule(commands, inCommands)::check);
-        return needsGrading() ? gradedBy(withoutExtensions().checkCommands()) : List.copyOf(found);
+        return needsGrading() ? gradedBy(withoutExtensions().checkCommands(queries)) : List.copyOf(found);
     }
 
     /** Runs the rules that also concern queries, and returns their findings. */

@@ -104,11 +104,9 @@ final class StateAccessors {
         return null;
     }
 
-    /** The methods of {@code Object} are left alone, because they are usually generated and decide nothing. */
     private static boolean runsOnClients(Entry entry) {
         return entry.kind() == Kind.PLAIN
-                && !entry.isUnusedHelper()
-                && !entry.code().name().matches("toString|equals|hashCode")
+                && !entry.decidesNothing()
                 && !BeanClasses.isAnnotated(entry.code().annotations(), ONLY_ON_MEMBERS);
     }
 

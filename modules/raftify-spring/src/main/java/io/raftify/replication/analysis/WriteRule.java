@@ -33,14 +33,14 @@ record WriteRule(Reach reach, Findings findings) {
 
     private static final Pattern ENQUEUES = Pattern.compile("\\S+(Queue|Deque) (add|offer|push|put)");
 
-    void checkInCommand(Site site, DefaultTexts texts) {
+    void checkInCommand(Site site, DefaultTexts texts, HarmlessWrites harmless) {
         Write write = writeAt(site);
         storedBy(site, write).forEach(value -> texts.check(value, findings));
         if (write == null) {
             return;
         }
         write.roots().stream()
-                .filter(root -> !isState(root) && !reach.state().isStreamed(root))
+                .filter(root -> !isState(root) && !reach.state().isStreamed(root) && !harmless.allows(root))
                 .findFirst()
                 .ifPresent(root -> {
                     boolean basic = write.direct()
