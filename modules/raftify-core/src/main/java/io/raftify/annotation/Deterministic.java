@@ -89,9 +89,8 @@ public @interface Deterministic {
          *   <li>It is atomic, and calls a command that states {@code atomic = false} and can write.
          * </ul>
          *
-         * <p>Mark the calling method or the inner command to suppress this. If {@link #ignore()} names this kind, the caller can also catch
-         * an exception that the inner command throws on purpose after a write, and that write stays. Otherwise such an exception fails
-         * the outermost command, even if it is caught. That needs a call through the proxy. For a call on {@code this}, only this check helps.
+         * <p>Mark the calling method or the inner command to suppress this. An exception that really follows a write still fails the
+         * outermost command, even if it is caught. That needs a call through the proxy. For a call on {@code this}, only this check helps.
          *
          * <p>A handler counts as a catch if any path leads from it to a return, as with Kotlin's {@code runCatching}. It also counts as a
          * catch to ignore the future of another bean's command, or to call {@code exceptionally}, {@code handle} or {@code onErrorResume} on it. The check sees

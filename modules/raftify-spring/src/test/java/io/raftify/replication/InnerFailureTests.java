@@ -273,7 +273,7 @@ class InnerFailureTests {
                                         "'outer.write-first'",
                                         "although it caught",
                                         "'inner.write-first'",
-                                        "it can write at InnerFailureTests.java:"));
+                                        "it had changed the state"));
             }
             assertThatThrownBy(outer::future).isInstanceOf(SoldOut.class);
             assertThatThrownBy(() -> outer.mono().block()).isInstanceOf(SoldOut.class);
@@ -302,13 +302,13 @@ class InnerFailureTests {
     }
 
     @Test
-    void onlyAReviewThatNamesTheKindKeepsAHalfAndOnlyAfterARefusal() {
+    void aReviewKeepsNoHalf() {
         run((outer, inner) -> {
             assertThatThrownBy(outer::allKinds).isInstanceOf(SoldOut.class);
             assertThatThrownBy(() -> outer.reviewed(false)).isInstanceOf(ArithmeticException.class);
-            outer.reviewed(true);
+            assertThatThrownBy(() -> outer.reviewed(true)).isInstanceOf(SoldOut.class);
 
-            assertThat(inner.rows()).containsExactly("half");
+            assertThat(inner.rows()).isEmpty();
         });
     }
 

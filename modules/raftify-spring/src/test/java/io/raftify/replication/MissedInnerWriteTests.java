@@ -1,8 +1,6 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
-import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -21,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Half of an inner command never stays: either the start reports it, or the outer command fails. */
+/** Half of an inner command never stays: the outer command fails, also if the startup check has missed the write. */
 @NullMarked
 class MissedInnerWriteTests {
 
@@ -92,15 +90,8 @@ class MissedInnerWriteTests {
         }
     }
 
-    private static boolean isReported(ApplicationContextRunner context) {
-        return !findings(context).isEmpty() || !advice(context).isEmpty();
-    }
-
     private static void assertNoHalfStays(Class<?>... beans) {
         ApplicationContextRunner runner = context(beans).withUserConfiguration(Batch.class);
-        if (isReported(runner)) {
-            return;
-        }
         runner.run(context -> {
             List<Line> lines = List.of(new Line("north", 2), new Line("south", 9));
 
@@ -109,7 +100,7 @@ class MissedInnerWriteTests {
 
             assertThat(told instanceof AssertionError).isFalse();
             assertThat(context.getBean(Stock.class).levels())
-                    .as("no finding, and the caller got %s", told)
+                    .as("the caller got %s", told)
                     .containsExactly(5, 5);
         });
     }
@@ -282,17 +273,12 @@ class MissedInnerWriteTests {
 
     private static void assertNoDiscountStays(Consumer<Orders> command) {
         ApplicationContextRunner runner = context(Coupons.class, Orders.class);
-        if (isReported(runner)) {
-            return;
-        }
         runner.run(context -> {
             Orders orders = context.getBean(Orders.class);
 
             Throwable told = catchThrowable(() -> command.accept(orders));
 
-            assertThat(orders.totals())
-                    .as("no finding, and the caller got %s", told)
-                    .doesNotContain(70);
+            assertThat(orders.totals()).as("the caller got %s", told).doesNotContain(70);
         });
     }
 

@@ -2,7 +2,6 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
-import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -23,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 
-/** Half of an inner command never stays: either the start reports it, or the outer command fails. */
+/** Half of an inner command never stays: the start reports it, and the outer command fails. */
 @NullMarked
 class UnseenInnerWriteTests {
 
@@ -59,11 +58,7 @@ class UnseenInnerWriteTests {
     }
 
     private static void assertNoHalfStays(Class<? extends Inner> type) {
-        String reported = findings(context(type, Batch.class));
-        reported = reported.isEmpty() ? advice(context(type, Batch.class)) : reported;
-        if (!reported.isEmpty()) {
-            return;
-        }
+        assertThat(advice(context(type, Batch.class))).contains("can fail after a write");
         context(type, Batch.class).run(context -> {
             Inner inner = context.getBean(Inner.class);
             String before = inner.show();
@@ -72,9 +67,7 @@ class UnseenInnerWriteTests {
                     () -> assertThat(context.getBean(Batch.class).run()).isOne());
 
             assertThat(told instanceof AssertionError).isFalse();
-            assertThat(inner.show())
-                    .as("no finding, and the caller got %s", told)
-                    .isEqualTo(before);
+            assertThat(inner.show()).as("the caller got %s", told).isEqualTo(before);
         });
     }
 

@@ -64,6 +64,6 @@ record AtomicRules(List<Finding> findings, Map<Method, String> keptChanges, Inne
         return new AtomicRules(
                 found,
                 new KeptChanges(reach, summaries, nested).among(commands),
-                InnerCommands.of(reach, commands, summaries, nested, complete));
+                InnerCommands.of(reach, commands, nested, complete));
     }
 }

@@ -148,12 +148,9 @@ final class Code {
     }
 
     boolean isReviewed(Deterministic.Kind kind) {
-        return isReviewed() || isReviewedByName(kind);
-    }
-
-    /** Whether {@link Deterministic#ignore()} lists the kind. */
-    boolean isReviewedByName(Deterministic.Kind kind) {
-        return reviews().flatMap(List::stream).anyMatch(each -> ((String[]) each)[1].equals(kind.name()));
+        return reviews()
+                .anyMatch(kinds ->
+                        kinds.isEmpty() || kinds.stream().anyMatch(each -> ((String[]) each)[1].equals(kind.name())));
     }
 
     /** The kinds that each {@link Deterministic} with a reason names. ASM gives an enum constant as its type and its name. */

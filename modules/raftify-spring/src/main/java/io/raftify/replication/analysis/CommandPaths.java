@@ -28,14 +28,12 @@ final class CommandPaths {
      *
      * @param receiver the known type of {@code this}, which distinguishes beans that inherit the same method
      * @param caught the types that the catches between the outer command and the node take
-     * @param excused whether a method on the way names {@code Kind.ATOMIC} in {@code @Deterministic}
      * @param from the last instruction on the way that is in the source code; null for the outer command itself
      */
     record Step(
             Node node,
             Class<?> receiver,
             Set<Class<?>> caught,
-            boolean excused,
             @Nullable Site from) {}
 
     private final Reach reach;
@@ -77,7 +75,7 @@ final class CommandPaths {
     private Set<Step> walk(Signature command, Predicate<Step> isEnd) {
         List<Step> roots = bodiesOf(command, reach)
                 .filter(relevant::contains)
-                .map(body -> new Step(body, command.owner(), Set.of(), false, null))
+                .map(body -> new Step(body, command.owner(), Set.of(), null))
                 .toList();
         return Walk.<Step>from(roots, step -> isEnd.test(step) ? Stream.empty() : next(step));
     }
@@ -90,7 +88,7 @@ final class CommandPaths {
         }
         return successors.stream()
                 .filter(node -> !(node instanceof Body body) || mayRunOn(body, step.receiver()))
-                .map(node -> new Step(node, step.receiver(), step.caught(), step.excused(), step.from()));
+                .map(node -> new Step(node, step.receiver(), step.caught(), step.from()));
     }
 
     /** One step for each instruction of the current method that leads to the node. */
@@ -101,7 +99,6 @@ final class CommandPaths {
                         node,
                         receiverOf(node, site, current.receiver()),
                         caughtAt(site, current.caught()),
-                        current.excused() || site.code().isReviewedByName(Deterministic.Kind.ATOMIC),
                         isForwarder(site.code()) ? current.from() : site));
     }
 

@@ -13,7 +13,6 @@ import io.raftify.replication.analysis.Summary.Written;
 import io.raftify.replication.bytecode.Classes;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,21 +88,6 @@ final class NestedAtomicRule {
                 inner.describe() + " inside " + outer.describe() + "; " + advice.reason()));
     }
 
-    /** The commands that the outer one reaches through a method that names {@code Kind.ATOMIC}, and catches in no other place. */
-    Set<Command> excusedIn(Command outer) {
-        Set<Command> excused = new HashSet<>();
-        Set<Command> caught = new HashSet<>();
-        for (Step step : paths.allFrom(outer.entry())) {
-            if (step.excused()) {
-                excused.addAll(commandsAt(step));
-            } else if (!step.caught().isEmpty()) {
-                caught.addAll(commandsAt(step));
-            }
-        }
-        excused.removeAll(caught);
-        return excused;
-    }
-
     /** Says how format level 5 changes the outcome of a command through the commands that it calls, with one clause for each cause. */
     List<String> changesAtLevel5(Command outer) {
         Optional<String> undone = CommandPaths.bodiesOf(outer.entry(), reach)
@@ -131,10 +115,7 @@ final class NestedAtomicRule {
 
     private Optional<String> changedCatch(Command outer, Command inner, Step step, Site call) {
         Summary summary = summaryOf(inner);
-        boolean excused = step.excused()
-                || CommandPaths.bodiesOf(inner.entry(), reach)
-                        .anyMatch(body -> reach.code(body).isReviewedByName(Deterministic.Kind.ATOMIC));
-        boolean half = !excused && summary.failureAfterWrite().isPresent();
+        boolean half = summary.failureAfterWrite().isPresent();
         String clause = "it catches an exception of " + inner.describe() + ", called at " + call.place();
         if (isOnThis(call, inner)) {
             boolean listed = half

@@ -44,7 +44,8 @@ final class Ownership {
     private static final Pattern CASTS = Pattern.compile("java/lang/Class cast");
     private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|flatMap)\\(");
     private static final Pattern ADDS = Pattern.compile(CONTAINER + "(<init>|add|put|offer|push)");
-    private static final Pattern PASSES_NO_ELEMENT = Pattern.compile("\\S+ (reduce|collect|computeIfAbsent)\\(");
+    private static final Pattern PASSES_NO_ELEMENT =
+            Pattern.compile("\\S+ (reduce|collect|computeIfAbsent|andThen|compose)\\(|java/util/stream/Collectors ");
 
     /** The lookups in containers that are not the JDK's. Only a trace that stays in its method follows them. */
     private static final Pattern GETS_PART = Pattern.compile(

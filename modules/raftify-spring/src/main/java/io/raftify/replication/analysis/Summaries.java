@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -113,11 +112,6 @@ final class Summaries {
         return of(command)
                 .mapTargets(target ->
                         Set.of(target instanceof Argument part && writes.mayBeState(part) ? Written.STATE : target));
-    }
-
-    /** The methods that the summaries cover. */
-    Stream<Code> methods() {
-        return latest.keySet().stream().map(Invocation::method);
     }
 
     private List<Invocation> invocationsOf(Signature command) {

@@ -4,6 +4,7 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.replication.bytecode.ApplicationCode;
 import io.raftify.replication.bytecode.Classes;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +91,7 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
         if (code.contains(type)) {
             return true;
         }
-        StackTraceElement[] trace = StackTraces.of(thrown);
+        StackTraceElement[] trace = traceOf(thrown);
         if (isFromKnownCreation(thrown, trace, owner)) {
             return true;
         }
@@ -108,6 +109,17 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
                     && !generatedChecks.contains(keyOf(trace[creator]));
         }
         return !Failures.GENERATED_TYPES.contains(type.getName());
+    }
+
+    /** The trace of a constant ends at its class initializer, because the frames below depend on where each JVM has first used the class. */
+    private static StackTraceElement[] traceOf(Throwable thrown) {
+        StackTraceElement[] trace = thrown.getStackTrace();
+        for (int i = 0; i < trace.length; i++) {
+            if (trace[i].getMethodName().equals("<clinit>")) {
+                return Arrays.copyOf(trace, i + 1);
+            }
+        }
+        return trace;
     }
 
     private boolean isFromKnownCreation(Throwable thrown, StackTraceElement[] trace, Class<?> owner) {

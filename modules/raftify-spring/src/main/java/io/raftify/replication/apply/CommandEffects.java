@@ -1,7 +1,6 @@
 package io.raftify.replication.apply;
 
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.analysis.InnerCommands;
 import io.raftify.replication.codec.CborCommandCodec;
 import io.raftify.replication.events.EventQueue;
 import io.raftify.replication.model.ReplicatedBean;
@@ -10,34 +9,32 @@ import io.raftify.replication.timers.TimerChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers what a command emits until it ends. Nested commands share it. Used by the apply thread. */
 public final class CommandEffects {
 
+    /**
+     * The method of an inner command.
+     *
+     * @since 0.1.0
+     */
+    @FunctionalInterface
+    public interface InnerBody {
+        @Nullable Object run() throws Throwable;
+    }
+
     private final List<Object> events = new ArrayList<>();
-    private Consumer<ReplicatedMethod> beforeInnerCommand = inner -> {};
 
     private record Running(TimerAccess access, ReplicatedMethod command, boolean atomic) {}
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
-    private @Nullable InnerCommands innerCommands;
-    private @Nullable InnerFailure innerFailure;
+    private @Nullable InnerCalls innerCalls;
     private CborCommandCodec.ResultCheck resultCheck = CborCommandCodec.ResultCheck.EXACT;
 
     void begin(ReplicatedMethod command, boolean atomic, TimerAccess access) {
         running = new Running(access, command, atomic);
-    }
-
-    void beforeInnerCommands(Consumer<ReplicatedMethod> action) {
-        beforeInnerCommand = action;
-    }
-
-    /** Precedes a command that is called through a proxy. */
-    public void innerCommandBegins(ReplicatedMethod inner) {
-        beforeInnerCommand.accept(inner);
     }
 
     /** The outermost command. */
@@ -51,27 +48,24 @@ public final class CommandEffects {
     }
 
     /** From now on, the exception of an inner command can fail the outermost one. */
-    void watchInnerCommands(InnerCommands rule) {
-        innerCommands = rule;
+    void watch(InnerCalls calls) {
+        innerCalls = calls;
     }
 
-    /** Notes that a command which was called through a proxy has ended with an exception. */
-    public void innerCommandThrew(ReplicatedMethod inner, Throwable thrown) {
-        if (innerCommands != null && innerFailure == null) {
-            innerFailure = innerCommands
-                    .mayHaveLeftChanges(keyOf(command()), keyOf(inner), thrown)
-                    .map(reason -> new InnerFailure(command(), inner, thrown, reason))
-                    .orElse(null);
-        }
+    /** Runs a command that is called through a proxy. */
+    public @Nullable Object runInner(ReplicatedMethod inner, @Nullable Object[] arguments, InnerBody body)
+            throws Throwable {
+        return innerCalls != null ? innerCalls.run(inner, arguments, body) : body.run();
     }
 
-    private static InnerCommands.Key keyOf(ReplicatedMethod command) {
-        return new InnerCommands.Key(command.beanClass(), command.method());
-    }
-
-    /** The first exception of an inner command that the outermost one must not survive; null if there is none. */
+    /** See {@link InnerCalls#failure()}. */
     @Nullable InnerFailure innerFailure() {
-        return innerFailure;
+        return innerCalls != null ? innerCalls.failure() : null;
+    }
+
+    /** The number of events and of changes to timers so far. */
+    long count() {
+        return events.size() + (timers != null ? timers.count() : 0);
     }
 
     TimerChanges timers() {

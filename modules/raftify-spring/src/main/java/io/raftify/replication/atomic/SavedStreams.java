@@ -7,10 +7,12 @@ import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.undo.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,16 @@ final class SavedStreams {
             costs.observe(command, bean, System.nanoTime() - start);
         }
         saved.entered |= bean.name().equals(command.beanName());
+    }
+
+    /** Returns a test that tells later whether the streamed state has changed. A state that cannot be serialized counts as changed. */
+    static BooleanSupplier watch(ReplicatedBean bean) {
+        StateSnapshot snapshot = snapshotOf(bean);
+        return () -> {
+            FastByteArrayOutputStream before = bytesOf(snapshot, bean);
+            FastByteArrayOutputStream now = bytesOf(snapshotOf(bean), bean);
+            return before == null || now == null || !Arrays.equals(before.toByteArrayUnsafe(), now.toByteArrayUnsafe());
+        };
     }
 
     /** A failure matters only if the command throws. It may be the very command that mends the state. */
@@ -115,7 +127,8 @@ final class SavedStreams {
             return bytes;
         } catch (Throwable failure) {
             Failures.requireShared(failure);
-            log.error("The snapshot of the bean '{}' has failed during a rollback.", bean.name(), failure);
+            log.error(
+                    "The snapshot of the bean '{}' has failed after an exception of a command.", bean.name(), failure);
             return null;
         }
     }

@@ -35,6 +35,7 @@ public final class TimerChanges {
     private final Map<TimerRow.Name, OptionalLong> changes = new LinkedHashMap<>();
 
     private int growth;
+    private long count;
     private @Nullable String missingHere;
     private @Nullable LogEntry entry;
 
@@ -98,6 +99,12 @@ public final class TimerChanges {
                     + MAX_CHANGES + " timers and effects. Split the work into several commands.");
         }
         changes.put(name, due);
+        count++;
+    }
+
+    /** The number of schedules and cancellations so far. */
+    public long count() {
+        return count;
     }
 
     private TimerRow.Name name(String task, String key) {

@@ -421,6 +421,14 @@ final class KeptChangesBeans {
             return Mono.<Long>error(Refused::new).doOnError(refused -> count++);
         }
 
+        @ReplicatedCommand("keeping.collector")
+        public void collector(String id) {
+            var unused = accounts.findAll().stream()
+                    .collect(Collectors.toMap(
+                            Account::getBalance, account -> account.getNotes().add(id)));
+            throw new Refused();
+        }
+
         @ReplicatedCommand("keeping.mono")
         public Mono<Long> mono(String id) {
             count++;

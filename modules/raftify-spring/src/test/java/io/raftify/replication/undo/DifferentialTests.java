@@ -24,10 +24,40 @@ class DifferentialTests {
     }
 
     @Test
+    void aWatchNoticesEachChangeOfAnInnerCommand() {
+        Seeds.check(TestRounds.of(20, 200), DifferentialTests::watch);
+    }
+
+    @Test
+    @Tag("slow")
+    void aWatchNoticesEachChangeInThousandsOfWorlds() {
+        Seeds.check(2_000, DifferentialTests::watch);
+    }
+
+    @Test
     @Tag("slow")
     void thousandsOfWorldsEqualPlainJava() {
         Seeds.check(
                 3_000, seed -> compare(seed, seed % 4 == 0 ? Turn.Mode.WITHOUT_ROLLBACKS : Turn.Mode.WITH_ROLLBACKS));
+    }
+
+    /** One command runs the whole history, so each inner one meets what the earlier ones have saved and created. */
+    private static void watch(long seed) {
+        Logged<World> logged = new Logged<>(new World(), World::keepViews);
+        List<GeneratedCommand> history = GeneratedCommand.history(seed, Turn.Mode.WITHOUT_ROLLBACKS);
+        int committed = (int) (seed % history.size());
+        history.subList(0, committed).forEach(command -> logged.commit(world -> command.run(world, command.newTurn())));
+        logged.commit(outer -> {
+            for (GeneratedCommand command : history.subList(committed, history.size())) {
+                Turn turn = command.newTurn();
+                Picture before = Picture.of(outer);
+                if (!logged.changes(world -> command.runOneStep(world, turn))) {
+                    Lines.assertSame(
+                            "The state after " + turn, Picture.of(outer).lines(), before.lines());
+                }
+                command.run(outer, turn);
+            }
+        });
     }
 
     private static void compare(long seed, Turn.Mode mode) {

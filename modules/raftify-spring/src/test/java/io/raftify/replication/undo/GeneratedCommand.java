@@ -56,6 +56,11 @@ record GeneratedCommand(long seed, int number, Turn.Mode mode) {
         }
     }
 
+    /** A single step changes little, so no other change hides one that is missed. */
+    void runOneStep(World world, Turn turn) {
+        new WorldSteps(world, turn).choice().take(turn.pick(fields()));
+    }
+
     private List<Integer> fields() {
         Turn dice = new Turn(seed, PER_WORLD, mode);
         int first = dice.below(10_000);

@@ -34,6 +34,15 @@ final class Logged<B> {
         }
     }
 
+    /** Runs a part of the current command. Returns whether a watch has noticed a change. */
+    boolean changes(Consumer<B> inner) {
+        try (ChangeWatch watch = log.watchChanges()) {
+            log.saveAll(root);
+            inner.accept(bean);
+            return watch.hasChanged();
+        }
+    }
+
     void runWithoutRollback(Consumer<B> command) {
         log.beginWithoutRollback();
         try {

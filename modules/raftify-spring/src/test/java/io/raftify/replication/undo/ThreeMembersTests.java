@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * Generated commands run on three state machines. One proposes them, one restores snapshots, and one answers queries. All must agree
@@ -35,6 +36,12 @@ class ThreeMembersTests {
 
     static class ReplicatedWorld extends World {
 
+        private final ObjectProvider<ReplicatedWorld> self;
+
+        ReplicatedWorld(ObjectProvider<ReplicatedWorld> self) {
+            this.self = self;
+        }
+
         @ReplicatedCommand(value = "run", atomic = true)
         public String run(GeneratedCommand command) {
             String trace = traceOf(command);
@@ -42,6 +49,16 @@ class ThreeMembersTests {
                 throw new Refused(String.valueOf(trace.hashCode()));
             }
             return trace;
+        }
+
+        /** The command fails unless the inner one has changed nothing. */
+        @ReplicatedCommand("catchRefusal")
+        public String catchRefusal(GeneratedCommand command) {
+            try {
+                return self.getObject().run(command);
+            } catch (Refused refused) {
+                return refused.getMessage();
+            }
         }
 
         @ReplicatedCommand(value = "runUntracked", atomic = false)
@@ -134,7 +151,9 @@ class ThreeMembersTests {
     private static void propose(ReplicatedWorld world, GeneratedCommand command, List<String> expected) {
         if (command.fate() == Fate.ROLLED_BACK) {
             assertThatExceptionOfType(Refused.class)
-                    .isThrownBy(() -> world.run(command))
+                    .isThrownBy(() -> {
+                        throw new Refused(command.number() % 2 == 0 ? world.run(command) : world.catchRefusal(command));
+                    })
                     .withMessage(String.valueOf(String.join("\n", expected).hashCode()));
         } else {
             String trace = command.fate() == Fate.COMMITTED ? world.run(command) : world.runUntracked(command);

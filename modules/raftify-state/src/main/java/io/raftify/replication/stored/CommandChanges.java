@@ -101,6 +101,11 @@ final class CommandChanges {
         }
     }
 
+    /** The number of changes that a rollback would undo. */
+    int count() {
+        return undo != null ? undo.size() : 0;
+    }
+
     void dropUnlessRolledBack(MapTable table) {
         cleared.add(table);
     }

@@ -64,7 +64,7 @@ final class Imprint {
         boolean converted = Layout.of(type).form == Layout.Form.CONVERTED;
         if (converted ? Layout.extendsCollectionOfJdk(type) : hasContent(type)) {
             SavedContainer saved = new SavedContainer(object);
-            checks.add(saved::isUnchanged);
+            checks.add(() -> SameValues.isUnchanged(saved));
             Arrays.asList(saved.parts()).forEach(this::add);
         } else if (ClassModel.isJdk(type)) {
             String text = object.toString();
@@ -81,7 +81,7 @@ final class Imprint {
     private void visit(Field field, Object owner) {
         Object value = Layout.read(field, owner);
         if (value != null || !Modifier.isTransient(field.getModifiers())) {
-            checks.add(() -> SavedContainer.isSame(value, Layout.read(field, owner)));
+            checks.add(() -> SameValues.areSame(value, Layout.read(field, owner)));
             add(value);
         }
     }

@@ -4,6 +4,7 @@ import io.raftify.replication.encoding.containers.Contents;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,20 @@ final class ListChanges extends Changes {
     /** Precedes one write that adds elements at the index, or that removes or replaces the element there. */
     void beforeWriteAt(int index) {
         int size = list.size();
+        if (guard.log.watch != null) {
+            guard.log.watch.beforeWrite(() -> witnessAt(index));
+        }
         if (index >= 0 && index <= size && needsNote(costAt(index, size))) {
             last = new Note(index, index < size ? list.get(index) : null, size, last);
         }
+    }
+
+    /** Tells later whether the size and the element at the index are unchanged. */
+    private BooleanSupplier witnessAt(int index) {
+        int size = list.size();
+        boolean hasElement = index >= 0 && index < size;
+        Object element = hasElement ? list.get(index) : null;
+        return () -> list.size() == size && (!hasElement || SameValues.areSame(element, list.get(index)));
     }
 
     private int costAt(int index, int size) {

@@ -39,6 +39,9 @@ final class QueueChanges extends Changes {
 
     private void note(End end, int added, @Nullable Object removed) {
         writes++;
+        if (guard.log.watch != null && (added > 0 || removed != null)) {
+            guard.log.watch.beforeWrite(() -> () -> false);
+        }
         if (needsNote(1)) {
             last = new Note(end, added, removed, last);
         }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,7 +129,43 @@ final class SavedState {
         }
         Object handed = admit(value, true);
         followAll(value);
+        showToWatch(handed);
         return handed;
+    }
+
+    private void showToWatch(@Nullable Object value) {
+        ChangeWatch watch = log.watch;
+        if (watch != null) {
+            watch.reaches(value);
+            watch.follow();
+        }
+    }
+
+    /** Returns the value, or the collection that it stands for. Null if a facade sees each use of that collection. */
+    @Nullable Object unwatched(Object value) {
+        Guard guard = value instanceof Facade facade ? facade.raftifyWatcher().guard : own.guardOf(value);
+        if (guard == null) {
+            return isWatched(value) ? null : value;
+        }
+        return known.indexOf(guard.target) < 0 || isWatched(guard.target) ? null : guard.target;
+    }
+
+    boolean isKnown(Object object) {
+        return known.indexOf(object) >= 0;
+    }
+
+    private boolean isWatched(Object collection) {
+        int index = known.indexOf(collection);
+        return index >= 0 && known.noteAt(index) instanceof Changes changes && !changes.exposed;
+    }
+
+    /** Passes on the known objects, except the beans. */
+    void forEachKnown(Consumer<Object> action) {
+        for (int i = 0; i < known.size(); i++) {
+            if (!(known.noteAt(i) instanceof Layout layout && layout.isOfBean)) {
+                action.accept(known.objectAt(i));
+            }
+        }
     }
 
     /** Returns what to store for a value of the command. An unknown value must be new, so the command can keep using it unwatched. */
@@ -147,6 +184,7 @@ final class SavedState {
         origin = from;
         admit(value, false);
         followAll(value);
+        showToWatch(value);
     }
 
     /** Saves all that the command can reach. Other threads may then use the state, although no facade watches them. */
@@ -311,6 +349,9 @@ final class SavedState {
             admitParts(Objects.requireNonNull(changes.content));
             changes.forEachNoted(part -> admit(part, false));
             changes.exposed = true;
+            if (log.watch != null) {
+                log.watch.reaches(changes.container());
+            }
         }
     }
 

@@ -62,7 +62,7 @@ abstract class Watcher {
     final void saveContent() {
         Changes changes = guard.watched();
         if (changes != null) {
-            changes.saveContent();
+            changes.beforeAnyWrites();
         }
     }
 
