@@ -339,6 +339,9 @@ final class InputRule {
         if (VARYING_VALUES.contains(cause) && LoggedValues.isOnlyLogged(reach, call)) {
             return true;
         }
+        if (cause == Cause.ARITHMETIC) {
+            return Squares.isSquare(reach, call);
+        }
         if (call.is(OF_SOURCE)) {
             return fieldsBehind(call.arguments().get(0))
                     .allMatch(field -> !reach.isLongLived(field)
@@ -457,7 +460,7 @@ final class InputRule {
                     .flatMap(value -> new Trace(reach, value).originsBy(Call::arguments).stream())
                     .filter(Call.class::isInstance)
                     .map(Call.class::cast)
-                    .filter(call -> !call.is(FORMATS) && !call.is(OF_SOURCE))
+                    .filter(call -> !call.is(FORMATS) && !call.is(OF_SOURCE) && !Squares.isSquare(reach, call))
                     .forEach(call -> Cause.of(call.key())
                             .forEach(cause -> findings.add(
                                     cause, read, call.describe() + ", kept in " + WriteRule.nameOf(field))));
