@@ -5,9 +5,16 @@ import static io.raftify.replication.ReplicationTestSupport.context;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,5 +82,120 @@ class HarmlessCodeTests {
     @ValueSource(classes = {Cube.class, SquareOrRoot.class, PowerOfTwo.class, ReferencedPower.class})
     void otherPowerIsRefused(Class<?> bean) {
         assertThat(findings(context(bean))).contains("[ARITHMETIC]");
+    }
+
+    // Tasks
+
+    record Report(String name) implements Runnable {
+        @Override
+        public void run() {
+            stamp();
+        }
+
+        long stamp() {
+            return System.nanoTime();
+        }
+    }
+
+    record Probe(String name) implements Callable<Long> {
+        @Override
+        public Long call() {
+            return System.nanoTime();
+        }
+    }
+
+    static class StoredTasks {
+        @ReplicatedState
+        final Map<String, Report> reports = new TreeMap<>();
+
+        @ReplicatedState
+        final List<Probe> probes = new ArrayList<>();
+
+        @ReplicatedCommand("order")
+        public void order(String name) {
+            reports.put(name, new Report(name));
+            probes.add(new Probe(name));
+        }
+    }
+
+    static class CalledTask extends StoredTasks {
+        @ReplicatedCommand("run")
+        public void runAll() {
+            reports.values().forEach(Runnable::run);
+        }
+    }
+
+    static class CalledHelperOfTask extends StoredTasks {
+        @ReplicatedCommand("stamp")
+        public long stamp(String name) {
+            return new Report(name).stamp();
+        }
+    }
+
+    static class CalledAnonymousTask extends Measure {
+        @ReplicatedCommand("measure")
+        public void measure() {
+            perform(new Runnable() {
+                @Override
+                public void run() {
+                    value = (double) System.nanoTime();
+                }
+            });
+        }
+
+        private static void perform(Runnable task) {
+            task.run();
+        }
+    }
+
+    static class TaskGivenToLibrary extends StoredTasks {
+        @ReplicatedCommand("ensure")
+        public void ensure(String name) {
+            Optional.ofNullable(reports.get(name)).ifPresentOrElse(reports.values()::remove, new Report(name));
+        }
+    }
+
+    static class TasksGivenInAList extends StoredTasks {
+        @ReplicatedCommand("probe")
+        @Deterministic(value = "the test is about the clock", ignore = Deterministic.Kind.THREADS)
+        public void probe() throws InterruptedException {
+            ForkJoinPool.commonPool().invokeAll(probes);
+        }
+    }
+
+    static final class Worker extends Thread {
+        long started;
+
+        @Override
+        public void run() {
+            started = System.nanoTime();
+        }
+    }
+
+    static class StartedThread extends Measure {
+        @ReplicatedCommand("start")
+        @Deterministic(value = "the test is about the clock", ignore = Deterministic.Kind.THREADS)
+        public void start() {
+            new Worker().start();
+        }
+    }
+
+    @Test
+    void taskThatIsOnlyStoredStarts() {
+        assertStarts(StoredTasks.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                CalledTask.class,
+                CalledHelperOfTask.class,
+                CalledAnonymousTask.class,
+                TaskGivenToLibrary.class,
+                TasksGivenInAList.class,
+                StartedThread.class
+            })
+    void taskThatCanRunIsRefused(Class<?> bean) {
+        assertThat(findings(context(bean))).contains("[CLOCK]");
     }
 }

@@ -18,6 +18,7 @@ final class Findings {
 
     private final Reach reach;
     private final OwnCode own;
+    private final IdleTasks idleTasks;
     private final List<Finding> found;
     private final Map<Deterministic.Kind, List<Site>> sites = new EnumMap<>(Deterministic.Kind.class);
 
@@ -28,6 +29,7 @@ final class Findings {
     Findings(Reach reach, List<Finding> found) {
         this.reach = reach;
         this.own = new OwnCode(reach);
+        this.idleTasks = new IdleTasks(reach);
         this.found = found;
     }
 
@@ -71,12 +73,16 @@ final class Findings {
     /** Gives advice if a command runs the call, and only {@code @Deterministic} on the constructor of a value hides that. */
     void adviseIfCreatedByCommand(Cause cause, Call call, String detail) {
         Signature command = commandTo(call, cause.kind()).orElse(null);
-        if (command != null && !KotlinDefaults.isNeverEvaluated(reach, call)) {
+        if (command != null && !neverRuns(call)) {
             Finding.Problem problem = cause.problem(detail)
                     .withHint(
                             "@Deterministic on a constructor does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
             found.add(new Finding(placeOf(call, command), problem, Finding.Grade.ADVICE));
         }
+    }
+
+    private boolean neverRuns(Site site) {
+        return KotlinDefaults.isNeverEvaluated(reach, site) || idleTasks.neverRuns(site);
     }
 
     private Optional<Signature> commandTo(Site site, Deterministic.Kind kind) {
@@ -89,7 +95,7 @@ final class Findings {
     /** Null if findings of that kind are suppressed there. */
     Finding.@Nullable Place placeOf(Site site, Deterministic.Kind kind) {
         Signature entry = reach.entryTo(site, kind);
-        if (entry == null || KotlinDefaults.isNeverEvaluated(reach, site)) {
+        if (entry == null || neverRuns(site)) {
             return null;
         }
         // Deserialization may overwrite a time or an id, so a command that keeps it is the one to name.
