@@ -401,6 +401,9 @@ final class InputRule {
         for (Site creation : origins) {
             String table = HashOrder.madeBy(creation).findFirst().orElse(null);
             if (table != null) {
+                if (hidesOrder(call)) {
+                    return;
+                }
                 String field = reach.fields(origins.stream())
                         .map(each -> "'" + each.getName() + "', ")
                         .findFirst()
@@ -413,6 +416,10 @@ final class InputRule {
                 return;
             }
         }
+    }
+
+    private boolean hidesOrder(Call call) {
+        return new Pipelines(reach).findsUniqueExtreme(call) || UnorderedCopies.isUnorderedCopy(reach, call);
     }
 
     /** The values from which an instruction takes its order. A lambda's result counts, as in {@code computeIfAbsent}. */

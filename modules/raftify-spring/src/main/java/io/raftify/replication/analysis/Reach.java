@@ -307,6 +307,16 @@ final class Reach {
         return bodies(call).stream().map(this::code).toList();
     }
 
+    /** Whether the call can only run its {@link #targets}. A lambda may implement an interface, and a library may extend its own classes. */
+    boolean knowsAllTargets(Call call) {
+        Signature named = signature(call);
+        return named != null
+                && call.kind() != Opcodes.H_INVOKEINTERFACE
+                && applicationCode().contains(named.owner())
+                && !bodies(call).isEmpty()
+                && bodies(call).stream().noneMatch(body -> Modifier.isNative(body.method().access));
+    }
+
     List<Call> callers(Code code) {
         return callers.getOrDefault(code, List.of());
     }
