@@ -31,6 +31,9 @@ final class Pair implements AutoCloseable {
     /** The field of an entry that holds the random seed of its command. */
     private static final int SEED_FIELD = 4;
 
+    /** It has no effect at the levels of the last release, which ignores it. */
+    private static final int ATOMIC_FROM_LEVEL_5_FIELD = 28;
+
     private final Journal journal;
     private final LoggedWarnings log;
     private final Path replayRecord;
@@ -82,7 +85,7 @@ final class Pair implements AutoCloseable {
 
     private byte[] apply(CommittedCommand command, @Nullable CallKey key) {
         journal.wroteEntry(command.index());
-        journal.addBytes(Aspect.ENTRY, withoutSeed(command.bytes()));
+        journal.addBytes(Aspect.ENTRY, comparable(command.bytes()));
         if (key != null) {
             HexFormat hex = HexFormat.of();
             journal.addText(
@@ -99,10 +102,11 @@ final class Pair implements AutoCloseable {
         return outcome;
     }
 
-    private static byte[] withoutSeed(byte[] entry) {
+    private static byte[] comparable(byte[] entry) {
         try {
             return UnknownFieldSet.parseFrom(entry).toBuilder()
                     .clearField(SEED_FIELD)
+                    .clearField(ATOMIC_FROM_LEVEL_5_FIELD)
                     .build()
                     .toByteArray();
         } catch (InvalidProtocolBufferException unreadable) {
