@@ -15,6 +15,7 @@ public final class ConstantRefusalBeans {
     private ConstantRefusalBeans() {}
 
     /** Kotlin compiles {@code object SoldOut : RuntimeException()} to this. */
+    @SuppressWarnings("StaticAssignmentOfThrowable")
     public static final class SoldOut extends RuntimeException {
 
         private static final long serialVersionUID = 1;

@@ -37,6 +37,7 @@ class CorrectProgramsTests {
     }
 
     /** Lombok's {@code @EqualsAndHashCode(callSuper = true)} generates these methods. */
+    @SuppressWarnings("SuperCallToObjectMethod")
     static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -107,7 +107,7 @@ class InnerWritesTests {
 
     static class Desk {
         @ReplicatedState
-        private int served;
+        int served;
 
         @ReplicatedCommand("desk.serve")
         public void serve() {
@@ -132,7 +132,7 @@ class InnerWritesTests {
         private final StoredMap<String, String> rows = StoredMap.create();
 
         @ReplicatedState
-        private int calls;
+        int calls;
 
         private final Tally tally;
         private final Desk desk;

@@ -298,7 +298,7 @@ class UnseenHalfTests {
         @Override
         @ReplicatedCommand("shop.run")
         public void run(String id) {
-            Optional.ofNullable(customers.get("unknown")).orElseThrow(() -> {
+            var unused = Optional.ofNullable(customers.get("unknown")).orElseThrow(() -> {
                 failures++;
                 return new Refused();
             });
@@ -339,7 +339,7 @@ class UnseenHalfTests {
         @Override
         @ReplicatedCommand("shop.run")
         public void run(String id) {
-            Optional.ofNullable(customers.get(id))
+            var unused = Optional.ofNullable(customers.get(id))
                     .map(customer -> customer.login("wrong"))
                     .orElseThrow(Refused::new);
         }

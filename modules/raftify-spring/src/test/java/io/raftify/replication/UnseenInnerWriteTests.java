@@ -113,7 +113,7 @@ class UnseenInnerWriteTests {
         private final Map<String, Integer> discounts = new TreeMap<>();
 
         @ReplicatedState
-        private int granted;
+        int granted;
 
         @Override
         @ReplicatedCommand("attempt")
