@@ -67,7 +67,6 @@ class InnerWritesTests {
         EQUAL_RECORD_ASSIGNED,
         HASH_TABLE_GROWN_AND_EMPTIED,
         EQUAL_ROW_STORED,
-        LOOSE_ARGUMENT_CHANGED,
 
         FIELD_OF_BEAN,
         FIELD_OF_ENTITY,
@@ -82,7 +81,7 @@ class InnerWritesTests {
         EVENT,
         STREAMED_STATE,
         DEEPER_COMMAND,
-        STORED_ARGUMENT
+        ARGUMENT
     }
 
     static class Tally implements StreamedState {
@@ -163,7 +162,7 @@ class InnerWritesTests {
                     order.seats.removeIf(seat -> seat >= 100);
                 }
                 case EQUAL_ROW_STORED -> rows.put("row", "first");
-                case LOOSE_ARGUMENT_CHANGED, STORED_ARGUMENT -> given.status = "checked";
+                case ARGUMENT -> given.status = "checked";
                 case FIELD_OF_BEAN -> calls++;
                 case FIELD_OF_ENTITY -> order.status = "paid";
                 case IGNORED_PART_OF_RECORD -> order.label = new Label(1, "second");
@@ -206,7 +205,7 @@ class InnerWritesTests {
         @ReplicatedCommand("batch.run")
         public void run(Step step) {
             Order given = new Order();
-            drafts.add(step == Step.STORED_ARGUMENT ? List.of(given) : List.of());
+            drafts.add(List.of(given));
             shop.seat(17);
             shop.seat(1 + 2 * drafts.size());
             try {
@@ -236,7 +235,7 @@ class InnerWritesTests {
     }
 
     private static void assertVerdicts(Batch batch) {
-        EnumSet<Step> harmless = EnumSet.range(Step.NOTHING, Step.LOOSE_ARGUMENT_CHANGED);
+        EnumSet<Step> harmless = EnumSet.range(Step.NOTHING, Step.EQUAL_ROW_STORED);
         int before = batch.drafts();
         harmless.forEach(batch::run);
         for (Step write : EnumSet.complementOf(harmless)) {

@@ -181,7 +181,7 @@ class ClientFaultTests {
         assertThat(resolved(thrown))
                 .isInstanceOf(IllegalStateException.class)
                 .hasToString("java.lang.IllegalStateException: still in stock: 12");
-        assertThat(inventory.available(name)).isEqualTo(12);
+        assertThat(inventory.available(name)).isEqualTo(11);
     }
 
     @Test

@@ -182,7 +182,7 @@ class CommandsAcrossMembersTests {
     }
 
     @Test
-    void aResultAtTheLimitComesBackAtEveryMemberAndOneBeyondItIsAnExceptionOfACommandThatWasApplied() {
+    void aResultAtTheLimitComesBackAtEveryMemberAndOneBeyondItRollsItsCommandBack() {
         int printed = 0;
         for (RaftClusterNode node : cluster.nodes()) {
             Till till = node.bean(Till.class);
@@ -196,7 +196,7 @@ class CommandsAcrossMembersTests {
                     .withMessageContaining("'till.print'")
                     .withMessageContaining("has 1000001 bytes")
                     .withMessageContaining("at most 1000000");
-            assertThat(till.sum(name)).isEqualTo(++printed);
+            assertThat(till.sum(name)).isEqualTo(printed);
         }
     }
 

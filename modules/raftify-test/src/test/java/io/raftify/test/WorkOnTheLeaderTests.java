@@ -176,7 +176,7 @@ class WorkOnTheLeaderTests {
 
     private final RaftCluster cluster;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(8);
-    private final LoggedWarnings warnings = new LoggedWarnings(ProgressWatch.class);
+    private LoggedWarnings warnings = new LoggedWarnings(ProgressWatch.class);
 
     WorkOnTheLeaderTests(RaftCluster cluster) {
         this.cluster = cluster;
@@ -360,6 +360,9 @@ class WorkOnTheLeaderTests {
     /** Each test begins with the first patience. Returns the leader. */
     private RaftClusterNode startOver(String... properties) {
         cluster.startOver(ApplicationVersion.current().withProperties(properties));
+        // Until it has stopped, a member of the previous test can report that test's query.
+        warnings.close();
+        warnings = new LoggedWarnings(ProgressWatch.class);
         runners.clear();
         sentTokens.clear();
         scans.set(0);

@@ -3,11 +3,14 @@ package io.raftify.replication.analysis;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.asm.Opcodes;
 import io.raftify.replication.encoding.containers.AtomicHolder;
+import io.raftify.replication.encoding.containers.Tracked;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.MultiValueMap;
 
 /**
  * Finds a field outside the state that keeps a mutable object of the initial state. The restore of a snapshot fills the collection or the
- * atomic holder of a replicated field in place, but replaces its elements and any other object.
+ * atomic holder of a replicated field in place, but replaces its elements, a converted collection and any other object.
  */
 @NullMarked
 final class AliasRule {
@@ -29,28 +33,40 @@ final class AliasRule {
 
     private final Set<Object> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    private final Set<Field> replacedFields = new HashSet<>();
+
     /** Takes the values of the replicated fields. */
-    AliasRule(List<Object> roots) {
+    AliasRule(MultiValueMap<Field, Object> values) {
+        List<Object> roots = values.values().stream().flatMap(List::stream).toList();
         roots.stream()
                 .flatMap(AliasRule::replacedIn)
                 .filter(AliasRule::isMutable)
                 .forEach(replaced::add);
         roots.stream().filter(AliasRule::isFilledInPlace).forEach(replaced::remove);
+        values.forEach((field, held) -> {
+            if (held.stream().anyMatch(replaced::contains)) {
+                replacedFields.add(field);
+            }
+        });
     }
 
     private static boolean isFilledInPlace(Object root) {
-        return root instanceof Map || root instanceof Collection || AtomicHolder.of(root.getClass()) != null;
+        boolean isContainer =
+                root instanceof Map || root instanceof Collection || AtomicHolder.of(root.getClass()) != null;
+        return isContainer && !ConvertedValues.hasConverter(Tracked.target(root).getClass());
     }
 
     private static Stream<?> replacedIn(Object root) {
         if (root instanceof RangeMap) {
             return Stream.empty();
+        } else if (!isFilledInPlace(root)) {
+            return Stream.of(root);
         } else if (root instanceof Map<?, ?> map) {
             return map.values().stream().limit(MAX_ELEMENTS);
         } else if (root instanceof Collection<?> elements) {
             return elements.stream().limit(MAX_ELEMENTS);
         }
-        return Stream.of(root);
+        return Stream.empty();
     }
 
     private static boolean isMutable(@Nullable Object value) {
@@ -66,8 +82,24 @@ final class AliasRule {
                 || reach.state().isStreamed(field)) {
             return;
         }
-        if (reach.objects().valuesOf(field).stream().anyMatch(replaced::contains)) {
+        if (holdsReplacedObject(reach, field) || isViewOfReplacedObject(reach, field)) {
             findings.advise(Cause.ALIAS, site, WriteRule.nameOf(field));
         }
+    }
+
+    private boolean holdsReplacedObject(Reach reach, Field field) {
+        return reach.objects().valuesOf(field).stream().anyMatch(replaced::contains);
+    }
+
+    /** Whether the field gets a collection from a method of such an object, as with {@code multimap.asMap()}. */
+    private boolean isViewOfReplacedObject(Reach reach, Field field) {
+        if (!reach.state().contains(field)) {
+            return false;
+        }
+        return reach.assignedValues(field)
+                .filter(value -> value instanceof Call || value.opcode() == Opcodes.GETFIELD)
+                .flatMap(value -> reach.sources(value.receiver()))
+                .anyMatch(receiver ->
+                        replacedFields.stream().anyMatch(owner -> FieldStatements.uses(receiver.instruction(), owner)));
     }
 }

@@ -138,6 +138,16 @@ enum Cause {
             "reaches an object of the state through a field that is not replicated",
             "a member that loads a snapshot gets a new object, and that field keeps the old one.",
             "Get the object from its replicated field in each call, and pass it as an argument."),
+    STATE_OF_HELPER(
+            Kind.UNREPLICATED,
+            "uses a @ReplicatedState field of an object that is no replicated bean",
+            "the annotation has no effect there, so a restart loses the value.",
+            "Mark the bean's field that holds the object instead, or make the object a bean."),
+    DERIVED_OF_HELPER(
+            Kind.DERIVED,
+            "uses a @Derived field of an object outside the state",
+            "neither a rollback nor a snapshot empties it there, so it keeps an outdated value.",
+            "Move the field into an object of the state, or compute the value in each call."),
     UNREPLICATED_QUEUE(
             Kind.UNREPLICATED,
             "feeds a queue that is not replicated",

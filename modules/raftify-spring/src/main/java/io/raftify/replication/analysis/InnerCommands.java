@@ -1,10 +1,12 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.replication.analysis.CallGraph.Node;
+import io.raftify.replication.analysis.Summary.Lines;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.NullMarked;
@@ -25,11 +27,12 @@ public final class InnerCommands {
     /** A command of one class of beans. */
     public record Key(Class<?> bean, Method method) {}
 
-    /** @param mayCatch whether its code has a handler or uses a future */
-    private record Facts(boolean mayWrite, boolean mayCatch) {}
+    /** @param failureAfterWrite describes how the command can fail on purpose after a write; null if it cannot */
+    private record Facts(
+            boolean mayWrite, boolean mayCatch, @Nullable String failureAfterWrite) {}
 
-    /** The code of the commands that a bean inherits from raftify is not read. */
-    private static final Facts OF_RAFTIFY = new Facts(true, true);
+    /** The code of the commands that a bean inherits from raftify is not read. They check first. */
+    private static final Facts OF_RAFTIFY = new Facts(true, true, null);
 
     private final @Nullable ThrownOnPurpose onPurpose;
     private final Map<Key, Facts> facts;
@@ -41,9 +44,8 @@ public final class InnerCommands {
 
     /** @param complete whether the analysis has read all code that commands can run */
     static InnerCommands of(Reach reach, List<Command> commands, NestedAtomicRule rule, boolean complete) {
-        Set<Node> catchers = reach.leadingTo(reach.sites()
-                .filter(site -> site.code().hasHandlers() || Catches.returnsFuture(site))
-                .toList());
+        Set<Node> catchers = reach.leadingTo(
+                reach.sites().filter(site -> mayCatch(site, reach)).toList());
         Map<Key, Facts> facts = new HashMap<>();
         for (Command command : commands) {
             List<CallGraph.Body> bodies =
@@ -53,9 +55,28 @@ public final class InnerCommands {
                     new Key(command.bean(), command.method()),
                     new Facts(
                             unread || rule.mayWrite(command),
-                            unread || bodies.stream().anyMatch(catchers::contains)));
+                            unread || bodies.stream().anyMatch(catchers::contains),
+                            rule.summaryOf(command)
+                                    .failureAfterWrite()
+                                    .map(Lines::describe)
+                                    .orElse(null)));
         }
         return new InnerCommands(ThrownOnPurpose.of(reach), facts);
+    }
+
+    /** A library can take the exception of a callback, as Vavr's {@code Try} does. */
+    private static boolean mayCatch(Site site, Reach reach) {
+        return site.code().hasHandlers()
+                || Catches.returnsFuture(site)
+                || (site instanceof Call call
+                        && !call.owner().startsWith("java/")
+                        && reach.bodies(call).isEmpty()
+                        && call.passed().stream().flatMap(reach::sources).anyMatch(Callbacks::isLambda));
+    }
+
+    /** Describes how the code of the command can fail on purpose after a write. The analysis can miss a write. */
+    public Optional<String> failureAfterWrite(Key inner) {
+        return Optional.ofNullable(facts.getOrDefault(inner, OF_RAFTIFY).failureAfterWrite());
     }
 
     /** False only if the application's code lets every exception leave the command. */

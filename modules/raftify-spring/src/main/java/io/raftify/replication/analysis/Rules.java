@@ -57,6 +57,8 @@ final class Rules {
         queries.sites().forEach(site -> writes.checkInQuery(site, commands));
         commands.sites().forEach(new ConstantRule(commands, inCommands)::check);
         queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
+        commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
+        queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));

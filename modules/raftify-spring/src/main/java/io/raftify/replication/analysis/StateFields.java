@@ -12,7 +12,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -26,6 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** The fields, objects and classes that make up the replicated state of an application. */
 @NullMarked
@@ -40,7 +41,7 @@ final class StateFields {
     private final Set<String> beanClasses = new HashSet<>();
     private final Set<Class<?>> streamedClasses = new HashSet<>();
     private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final List<Object> marked = new ArrayList<>();
+    private final MultiValueMap<Field, Object> marked = new LinkedMultiValueMap<>();
     private final Set<Class<?>> inState = new LinkedHashSet<>();
     private final Set<Class<?>> inCommands = new LinkedHashSet<>();
     private final Set<Class<?>> inRows = new HashSet<>();
@@ -62,7 +63,7 @@ final class StateFields {
                     objects.add(value);
                 }
                 if (value != null && field.isAnnotationPresent(ReplicatedState.class)) {
-                    marked.add(value);
+                    marked.add(field, value);
                 }
                 addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState, users);
                 if (field.getType().getName().equals("io.raftify.replication.StoredMap")) {
@@ -154,7 +155,7 @@ final class StateFields {
     }
 
     /** The values of the fields with {@code @ReplicatedState}. */
-    List<Object> marked() {
+    MultiValueMap<Field, Object> marked() {
         return marked;
     }
 

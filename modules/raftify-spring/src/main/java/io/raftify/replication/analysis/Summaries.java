@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -107,11 +108,14 @@ final class Summaries {
                 .reduce(Summary.NEVER, Summary::or);
     }
 
-    /** The summary of a command that other commands call, which may pass it parts of the state. */
+    /** The summary of a command that other commands call. The state may hold its arguments, now or later. */
     Summary ofNested(Signature command) {
+        List<Code> bodies =
+                invocationsOf(command).stream().map(Invocation::method).toList();
+        Predicate<Argument> counts = part -> bodies.contains(part.method()) || writes.mayBeState(part);
         return of(command)
                 .mapTargets(target ->
-                        Set.of(target instanceof Argument part && writes.mayBeState(part) ? Written.STATE : target));
+                        Set.of(target instanceof Argument part && counts.test(part) ? Written.STATE : target));
     }
 
     private List<Invocation> invocationsOf(Signature command) {

@@ -92,7 +92,9 @@ record ThrownOnPurpose(ApplicationCode code, Set<String> generatedChecks, Set<St
             return true;
         }
         StackTraceElement[] trace = traceOf(thrown);
-        if (isFromKnownCreation(thrown, trace, owner)) {
+        boolean suppliedToMono =
+                trace.length > 0 && trace[0].getClassName().equals("reactor.core.publisher.MonoErrorSupplied");
+        if (suppliedToMono || isFromKnownCreation(thrown, trace, owner)) {
             return true;
         }
         int creator = 0;

@@ -6,7 +6,6 @@ import io.raftify.replication.atomic.HeapRollback;
 import io.raftify.replication.atomic.InnerChanges;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.stored.StoredMaps;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +16,20 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class InnerCalls {
 
+    /**
+     * A watch copies each structure without a facade, such as a collection that the command has created. These limits keep a batch that
+     * fills one from taking quadratic time. They decide outcomes, so they are part of the log format.
+     */
+    private static final int FREE_VALUES_OF_A_CALL = 256;
+
+    private static final long MAX_EXCESS = 1_000_000;
+
     private final CommandEffects effects;
     private final HeapRollback heap;
     private final StoredMaps maps;
     private final InnerCommands code;
     private @Nullable InnerFailure failure;
+    private long excess;
 
     InnerCalls(CommandEffects effects, HeapRollback heap, StoredMaps maps, InnerCommands code) {
         this.effects = effects;
@@ -34,29 +42,41 @@ final class InnerCalls {
         heap.enter(inner);
         if (ReplicatedBean.isLibrary(effects.command().beanClass())) {
             return body.run();
-        } else if (!code.mayCatch(keyOf(effects.command()))) {
-            return run(inner, body, () -> true, "a library has taken the exception");
         }
         long before = countOtherChanges();
-        try (InnerChanges changes = heap.watch(inner, arguments)) {
-            BooleanSupplier hasWritten = () -> countOtherChanges() != before || changes.exist();
-            return run(inner, body, hasWritten, "it had changed the state before it threw");
+        try (InnerChanges changes = isWatching() ? heap.watch(inner, arguments) : null) {
+            try {
+                return body.run();
+            } catch (Throwable thrown) {
+                if (failure == null) {
+                    judge(inner, thrown, countOtherChanges() != before, changes);
+                }
+                throw thrown;
+            } finally {
+                excess += changes != null ? Math.max(0, changes.cost() - FREE_VALUES_OF_A_CALL) : 0;
+            }
         }
     }
 
-    private @Nullable Object run(
-            ReplicatedMethod inner, CommandEffects.InnerBody body, BooleanSupplier mayHaveWritten, String reason)
-            throws Throwable {
-        try {
-            return body.run();
-        } catch (Throwable thrown) {
-            if (failure == null && code.isAccidentOfWriter(keyOf(inner), thrown)) {
-                fail(inner, thrown, "it can write, and has not thrown that exception on purpose");
-            } else if (failure == null && mayHaveWritten.getAsBoolean()) {
-                fail(inner, thrown, reason);
-            }
-            throw thrown;
+    private boolean isWatching() {
+        return excess <= MAX_EXCESS && code.mayCatch(keyOf(effects.command()));
+    }
+
+    /** @param changes null if the call was not watched, so that its code must decide */
+    private void judge(
+            ReplicatedMethod inner, Throwable thrown, boolean hasOtherChanges, @Nullable InnerChanges changes) {
+        if (code.isAccidentOfWriter(keyOf(inner), thrown)) {
+            fail(inner, thrown, "it can write, and has not thrown that exception on purpose");
+        } else if (hasOtherChanges || (changes != null && changes.exist())) {
+            fail(inner, thrown, "it had changed the state or an argument before it threw");
+        } else if (changes == null) {
+            code.failureAfterWrite(keyOf(inner)).ifPresent(reason -> fail(inner, thrown, reason));
         }
+    }
+
+    /** Whether the command has stopped watching its inner commands, because that was too costly. */
+    boolean hasGivenUp() {
+        return excess > MAX_EXCESS;
     }
 
     private void fail(ReplicatedMethod inner, Throwable thrown, String reason) {

@@ -26,6 +26,11 @@ public final class InnerChanges implements AutoCloseable {
         return heap.hasChanged() || streams.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
+    /** The number of values that were copied to notice the changes. */
+    public long cost() {
+        return heap.cost();
+    }
+
     @Override
     public void close() {
         heap.close();

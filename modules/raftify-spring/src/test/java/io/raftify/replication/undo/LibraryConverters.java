@@ -2,6 +2,7 @@ package io.raftify.replication.undo;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.LinkedHashMultiset;
 import io.raftify.convert.ValueConverter;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -147,6 +148,18 @@ final class LibraryConverters {
             HashMultimap<K, V> multimap = HashMultimap.create();
             stored.forEach(multimap::putAll);
             return multimap;
+        }
+    }
+
+    static final class Multisets<E> implements ValueConverter<LinkedHashMultiset<E>, List<E>> {
+        @Override
+        public List<E> toStored(LinkedHashMultiset<E> multiset) {
+            return new ArrayList<>(multiset);
+        }
+
+        @Override
+        public LinkedHashMultiset<E> fromStored(List<E> stored) {
+            return LinkedHashMultiset.create(stored);
         }
     }
 }

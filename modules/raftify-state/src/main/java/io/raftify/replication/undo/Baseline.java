@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Remembers the values of objects, and of all that they lead to without passing a facade. It changes none of them. */
 final class Baseline {
 
-    private record Check(Object subject, BooleanSupplier isUnchanged) {}
-
     private final SavedState saved;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(8));
     private final Deque<Object> pending = new ArrayDeque<>();
-    private final List<Check> checks = new ArrayList<>();
+    private final List<BooleanSupplier> checks = new ArrayList<>();
+    private long elements;
 
     /** Reading a view of a facade hands out its elements, which adds them. */
     private boolean following;
@@ -57,7 +56,7 @@ final class Baseline {
         Layout layout = Layout.of(object.getClass());
         if (layout.form == Form.CONVERTED) {
             Opaque converted = Opaque.ofConverted(object);
-            checks.add(new Check(object, () -> !converted.hasChanged()));
+            checks.add(() -> !converted.hasChanged());
             add(converted.storedForm());
             return;
         }
@@ -106,11 +105,11 @@ final class Baseline {
     void addFields(Object owner, Layout layout) {
         for (Field field : layout.primitives) {
             long value = Primitives.read(field, owner);
-            checks.add(new Check(owner, () -> Primitives.read(field, owner) == value));
+            checks.add(() -> Primitives.read(field, owner) == value);
         }
         for (Field field : layout.references) {
             Object value = Layout.read(field, owner);
-            checks.add(new Check(owner, () -> SameValues.areSame(value, Layout.read(field, owner))));
+            checks.add(() -> SameValues.areSame(value, Layout.read(field, owner)));
         }
     }
 
@@ -118,7 +117,8 @@ final class Baseline {
     @Nullable Object[] addContent(Object container) {
         try {
             SavedContainer content = new SavedContainer(container);
-            checks.add(new Check(container, () -> SameValues.isUnchanged(content)));
+            checks.add(() -> SameValues.isUnchanged(content));
+            elements += content.size();
             return content.parts();
         } catch (Throwable unreadable) {
             // The command cannot read it either.
@@ -127,15 +127,14 @@ final class Baseline {
         }
     }
 
-    boolean contains(Object object) {
-        return seen.contains(object);
+    /** The number of remembered fields and elements. */
+    long size() {
+        return checks.size() + elements;
     }
 
-    /** The objects that have changed since they were remembered. */
-    Stream<Object> changed() {
-        return List.copyOf(checks).stream()
-                .filter(check -> !passes(check.isUnchanged()))
-                .map(Check::subject);
+    /** A check can add further ones, because it may read a view of a facade. */
+    boolean isUnchanged() {
+        return List.copyOf(checks).stream().allMatch(Baseline::passes);
     }
 
     /** A comparison can run the application's code. If that fails, the object counts as changed. */

@@ -3,7 +3,6 @@ package io.raftify.replication.undo;
 import io.raftify.replication.undo.BeanRoot.Use;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -22,7 +21,6 @@ public final class ChangeWatch implements AutoCloseable {
     private final UndoLog log;
     private final @Nullable ChangeWatch outer;
     private final Baseline state;
-    private final Baseline arguments;
 
     /** The beans whose fields are remembered, and the collections with a facade whose content is. */
     private final Set<Object> remembered = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -36,13 +34,12 @@ public final class ChangeWatch implements AutoCloseable {
         this.log = log;
         this.outer = outer;
         this.state = new Baseline(log.saved);
-        this.arguments = new Baseline(log.saved);
     }
 
-    /** Adds an object that the watched code receives. A change of it counts only if the state holds that object. */
+    /** Adds an object that the watched code receives. The state may hold it, now or later. */
     public void addArgument(@Nullable Object argument) {
-        arguments.add(argument);
-        arguments.follow();
+        state.add(argument);
+        state.follow();
     }
 
     /** Adds the fields that the watched code can use. The log must have saved them. */
@@ -96,21 +93,14 @@ public final class ChangeWatch implements AutoCloseable {
         }
     }
 
-    /** Whether the state has changed since this watch has begun. */
+    /** Whether the state or an argument has changed since this watch has begun. */
     public boolean hasChanged() {
-        if (written
-                || !Baseline.passes(lastWriteFailed)
-                || state.changed().findAny().isPresent()) {
-            return true;
-        }
-        List<Object> changed = arguments.changed().toList();
-        if (changed.isEmpty()) {
-            return false;
-        }
-        Baseline held = new Baseline(log.saved);
-        log.forEachHeld(held::add);
-        held.follow();
-        return changed.stream().anyMatch(held::contains);
+        return written || !Baseline.passes(lastWriteFailed) || !state.isUnchanged();
+    }
+
+    /** The number of values that this watch has remembered. */
+    public long cost() {
+        return state.size();
     }
 
     @Override

@@ -100,7 +100,7 @@ final class Opaque {
      *
      * @param again the new form once more. What both new forms share is an object of the state, and the converter has made all else
      */
-    private static boolean isSameForm(@Nullable Object old, @Nullable Object now, @Nullable Object again) {
+    static boolean isSameForm(@Nullable Object old, @Nullable Object now, @Nullable Object again) {
         if (old == now || old == null || now == null || again == null) {
             return old == now;
         } else if (old.getClass() != now.getClass() || now.getClass() != again.getClass() || now instanceof Enum) {

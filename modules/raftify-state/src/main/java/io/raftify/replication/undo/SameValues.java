@@ -4,8 +4,8 @@ import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.undo.Layout.Form;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
@@ -30,7 +30,7 @@ final class SameValues {
         }
         Layout layout = Layout.of(one.getClass());
         if (layout.form == Form.CONVERTED) {
-            return Objects.deepEquals(Opaque.storedFormOf(one), Opaque.storedFormOf(other));
+            return Opaque.isSameForm(Opaque.storedFormOf(one), Opaque.storedFormOf(other), Opaque.storedFormOf(other));
         } else if (one instanceof Optional<?> optional) {
             return areSame(optional.orElse(null), ((Optional<?>) other).orElse(null));
         } else if (layout.isReadOnly()) {
@@ -45,17 +45,30 @@ final class SameValues {
 
     /** Whether a container has these parts, as {@link SavedContainer#parts} lists them. */
     static boolean holds(Object container, @Nullable Object[] parts) {
-        if (container instanceof Map<?, ?> map && !isOrdered(map.entrySet())) {
-            return 2 * map.size() == parts.length
-                    && IntStream.range(0, map.size())
-                            .allMatch(i ->
-                                    map.containsKey(parts[2 * i]) && areSame(parts[2 * i + 1], map.get(parts[2 * i])));
-        } else if (container instanceof Set<?> set && !isOrdered(set)) {
-            return set.size() == parts.length
-                    && IntStream.range(0, parts.length).allMatch(i -> set.contains(parts[i]));
-        }
         @Nullable Object[] now = new SavedContainer(container).parts();
-        return now.length == parts.length && IntStream.range(0, now.length).allMatch(i -> areSame(parts[i], now[i]));
+        if (now.length != parts.length) {
+            return false;
+        } else if (container instanceof Map<?, ?> map && !isOrdered(map.entrySet())) {
+            return haveSameEntries(parts, now, 2);
+        } else if (container instanceof Set<?> set && !isOrdered(set)) {
+            return haveSameEntries(parts, now, 1);
+        }
+        return IntStream.range(0, now.length).allMatch(i -> areSame(parts[i], now[i]));
+    }
+
+    /** @param width the number of parts of one entry, of which the first is its key */
+    private static boolean haveSameEntries(@Nullable Object[] old, @Nullable Object[] now, int width) {
+        Map<@Nullable Object, Integer> places = new HashMap<>();
+        for (int i = 0; i < now.length; i += width) {
+            places.put(now[i], i);
+        }
+        for (int i = 0; i < old.length; i += width) {
+            Integer place = places.get(old[i]);
+            if (place == null || !areSame(old[i], now[place]) || !areSame(old[i + width - 1], now[place + width - 1])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isOrdered(Set<?> set) {

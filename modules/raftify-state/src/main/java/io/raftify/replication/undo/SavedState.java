@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,15 +156,6 @@ final class SavedState {
     private boolean isWatched(Object collection) {
         int index = known.indexOf(collection);
         return index >= 0 && known.noteAt(index) instanceof Changes changes && !changes.exposed;
-    }
-
-    /** Passes on the known objects, except the beans. */
-    void forEachKnown(Consumer<Object> action) {
-        for (int i = 0; i < known.size(); i++) {
-            if (!(known.noteAt(i) instanceof Layout layout && layout.isOfBean)) {
-                action.accept(known.objectAt(i));
-            }
-        }
     }
 
     /** Returns what to store for a value of the command. An unknown value must be new, so the command can keep using it unwatched. */
