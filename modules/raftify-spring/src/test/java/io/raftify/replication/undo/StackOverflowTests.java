@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.testing.TestRounds;
 import java.util.List;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,6 +21,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class StackOverflowTests {
 
     private static final int STACK_BYTES = 256 * 1024;
+
+    /** The bulk methods of a {@code ConcurrentHashMap} initialize a class at their first exception. An overflow there would break it. */
+    @BeforeAll
+    static void failATask() {
+        ForkJoinTask.adapt(() -> {}).completeExceptionally(new IllegalStateException());
+    }
 
     @Test
     void anOverflowAtAnyDepthIsRolledBack() throws Exception {
