@@ -2,6 +2,7 @@ package io.raftify.replication.analysis;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.asm.Opcodes;
+import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.encoding.containers.AtomicHolder;
 import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.encoding.exact.ConvertedValues;
@@ -15,6 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ final class AliasRule {
 
     /** A constructor that adds more elements to one collection is unlikely to keep one of them. */
     private static final int MAX_ELEMENTS = 1_000;
+
+    private static final Pattern COPIES = Pattern.compile("\\S+ (copyOf|clone|to\\p{Lu})");
 
     private final Set<Object> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -97,9 +101,31 @@ final class AliasRule {
             return false;
         }
         return reach.assignedValues(field)
-                .filter(value -> value instanceof Call || value.opcode() == Opcodes.GETFIELD)
+                .filter(value -> value instanceof Call call ? mayReturnView(reach, call) : isFieldRead(value))
                 .flatMap(value -> reach.sources(value.receiver()))
                 .anyMatch(receiver ->
                         replacedFields.stream().anyMatch(owner -> FieldStatements.uses(receiver.instruction(), owner)));
+    }
+
+    /** A method of the application counts only if it returns a field, or what a method other than a copy makes of one. */
+    private static boolean mayReturnView(Reach reach, Call call) {
+        Class<?> owner = reach.load(call.code(), call.owner()).orElse(Object.class);
+        if (!reach.applicationCode().contains(owner)) {
+            return true;
+        }
+        return Classes.hierarchy(owner)
+                .flatMap(level -> Classes.declared(level, call.name() + call.descriptor()))
+                .limit(1)
+                .flatMap(reach.files()::code)
+                .flatMap(Code::results)
+                .flatMap(reach::sources)
+                .flatMap(result -> result instanceof Call view && !view.is(COPIES)
+                        ? view.arguments().stream().limit(1).flatMap(reach::sources)
+                        : Stream.of(result))
+                .anyMatch(AliasRule::isFieldRead);
+    }
+
+    private static boolean isFieldRead(Site site) {
+        return site.opcode() == Opcodes.GETFIELD;
     }
 }
