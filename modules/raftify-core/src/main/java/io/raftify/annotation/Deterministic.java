@@ -93,8 +93,8 @@ public @interface Deterministic {
          * outermost command, even if it is caught. That needs a call through the proxy. For a call on {@code this}, only this check helps.
          *
          * <p>A handler counts as a catch if any path leads from it to a return, as with Kotlin's {@code runCatching}. It also counts as a
-         * catch to ignore the future of another bean's command, or to call {@code exceptionally}, {@code handle} or {@code onErrorResume} on it. The check sees
-         * no other catch inside the JDK or a library. It can also miss a catch around a lambda or a future that a method has returned or
+         * catch to ignore the future of a command, or to call {@code exceptionally}, {@code handle} or {@code onErrorResume} on it. The check sees
+         * no other catch inside the JDK or a library. It can also miss a catch around a future that a method has returned or
          * stored.
          *
          * @since 0.1.0

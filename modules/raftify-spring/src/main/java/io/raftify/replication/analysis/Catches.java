@@ -46,6 +46,11 @@ final class Catches {
     private static final Pattern RECOVERY = Pattern.compile(
             "java/util/concurrent/\\w+ (exceptionally|handle)|reactor/core/publisher/Mono onError(Resume|Return|Complete)");
 
+    private static final Pattern TESTS_FOR_FAILURE =
+            Pattern.compile("java/util/concurrent/\\w+ (isCompletedExceptionally|state)");
+    private static final Pattern SUCCEEDS =
+            Pattern.compile("java/util/concurrent/\\w+ completed|reactor/core/publisher/Mono (just|empty)");
+    private static final Pattern KEEPS_CALLBACK = Pattern.compile("\\S+ <init>|java/util/\\w+ (add|put|offer|push|of|asList|entry)");
     private static final Pattern RETHROW = Pattern.compile("(re|sneaky|wrapAnd)?[tT]hrow\\w*|propagate\\w*");
 
     /** A call that takes a callback. The receiver counts as the first argument. */
@@ -61,7 +66,7 @@ final class Catches {
     /** The types that the catches around a call take. If the instruction yields a callback, this examines the calls that can run it. */
     Set<Class<?>> around(Site site) {
         return known.computeIfAbsent(
-                site, unused -> dropsFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
+                site, unused -> endsInDroppedFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
     }
 
     /** The types that the handlers around a call replace by another exception, which a caller may catch. */
@@ -88,19 +93,36 @@ final class Catches {
         return Walk.<Site>stream(Stream.of(future), Catches::usesOfFailure).allMatch(Catches::returnsFuture);
     }
 
-    /** A bean's proxy puts an exception into the future that it returns. A call on {@code this} passes no proxy. */
-    private static boolean dropsFuture(Site site) {
-        if (!(site instanceof Call call)
-                || !returnsFuture(call)
-                || call.isStatic()
-                || call.code().isThis(call.receiver())) {
+    /** Whether the failure of the call, or of the callback that the instruction yields, ends in a future that nobody reads. */
+    private boolean endsInDroppedFuture(Site site) {
+        if (site instanceof Call call && dropsFuture(call)) {
+            return true;
+        }
+        return callsThatRun(site).anyMatch(user -> !user.equals(site) && dropsFuture(user));
+    }
+
+    private boolean dropsFuture(Call call) {
+        if (!returnsFuture(call) || !mayReturnFailure(call)) {
             return false;
         }
         if (call.instruction() instanceof InvokeDynamicInsnNode reference) {
             return reference.bsmArgs[0] instanceof Type implemented
                     && implemented.getReturnType().equals(Type.VOID_TYPE);
         }
-        return losesFailure(call);
+        return losesFailure(call)
+                || usesOfFailure(call).anyMatch(use -> use instanceof Call test && test.is(TESTS_FOR_FAILURE));
+    }
+
+    /** A proxy puts an exception into the future that it returns. A method that is called directly must create a failed future itself. */
+    private boolean mayReturnFailure(Call future) {
+        boolean isDirect = future.isStatic() || future.code().isThis(future.receiver());
+        List<Code> targets = reach.targets(future);
+        return !isDirect
+                || targets.isEmpty()
+                || targets.stream()
+                        .flatMap(Code::calls)
+                        .anyMatch(call -> call.name().equals("completeExceptionally")
+                                || (returnsFuture(call) && !call.is(SUCCEEDS)));
     }
 
     /** The instructions that take a failed future, and do not recover from its failure. */
@@ -119,9 +141,27 @@ final class Catches {
         if (site instanceof Call call && !call.isLater()) {
             return Stream.of(call);
         }
-        return Walk.stream(usesOf(site.code(), site.instruction()::equals), this::furtherUses)
+        List<Call> users = Walk.stream(usesOf(site.code(), site.instruction()::equals), this::furtherUses)
                 .map(Use::call)
-                .filter(call -> !call.isLater());
+                .filter(call -> !call.isLater())
+                .toList();
+        boolean isKept = users.stream().anyMatch(user -> user.is(KEEPS_CALLBACK)) || isStored(site);
+        return isKept && site.instruction() instanceof InvokeDynamicInsnNode lambda
+                ? Stream.concat(users.stream(), callsOfKeptCallbacks(lambda))
+                : users.stream();
+    }
+
+    private static boolean isStored(Site callback) {
+        return !callback.code().acceptsAllUses(callback.instruction()::equals, (user, operand) -> user instanceof Call);
+    }
+
+    /** A lambda in a field, an array or a collection can be the receiver of every call on its interface. */
+    private Stream<Call> callsOfKeptCallbacks(InvokeDynamicInsnNode lambda) {
+        String type = Type.getReturnType(lambda.desc).getInternalName();
+        return reach.calls()
+                .filter(call -> call.owner().equals(type) && call.name().equals(lambda.name))
+                .filter(call -> reach.sources(call.receiver())
+                        .noneMatch(source -> source.instruction() instanceof InvokeDynamicInsnNode));
     }
 
     private static Stream<Use> usesOf(Code method, Predicate<AbstractInsnNode> isCallback) {
