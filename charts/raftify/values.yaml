@@ -8,7 +8,7 @@ image: ""
 clusterName: ""
 
 # Spring properties of members and clients. The chart's own settings override them. For example:
-#   raftify.determinism.check: strict
+#   raftify.proposal.timeout: 10s
 config: {}
 
 http:

@@ -10,8 +10,6 @@ server:
 spring.config.activate.on-profile: n1 | n2 | n3
 raftify:
   data-dir: target/members/${raftify.node-id}
-  determinism:
-    check: strict
   cluster:
     name: shop
     peers:

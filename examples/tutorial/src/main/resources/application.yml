@@ -1,6 +1,5 @@
 raftify:
   data-dir: ./data/${raftify.node-id}
-  determinism.check: strict
   cluster:
     name: cards
     peers:

@@ -87,11 +87,11 @@ record RaftifyProperties(
     record Read(@DefaultValue("5s") Duration timeout) {}
 
     /**
-     * @param check What to do at the start about code of replicated beans that could make members differ: 'warn' in the
-     *     log, 'fail' to start on findings in a bean's own packages, 'strict' to fail on all but advice, or 'off'.
+     * @param check What to do at the start about code that could give a wrong result: 'strict' fails the start, 'warn' logs
+     *     each finding, and 'off' reports none.
      *     Commands called past their proxy are refused in any case.
      */
-    record Determinism(@DefaultValue("warn") DeterminismCheck check) {}
+    record Determinism(@DefaultValue("strict") DeterminismCheck check) {}
 
     /**
      * @param acceptThrough Last log index up to which a replay may produce other results than were acknowledged. Set it only to

@@ -376,7 +376,7 @@ class FailureAnalyzersTests {
 
     @Test
     void aCommandThatIsNotDeterministicIfThatIsToFail() {
-        FailureAnalysis analysis = start(WithAClock.class, "raftify.determinism.check=fail");
+        FailureAnalysis analysis = start(WithAClock.class);
 
         assertThat(analysis.getDescription())
                 .contains("- FailureAnalyzersTests.java:")

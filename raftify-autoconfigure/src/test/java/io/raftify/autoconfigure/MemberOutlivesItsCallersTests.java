@@ -2,6 +2,7 @@ package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.FreePorts;
@@ -108,6 +109,7 @@ class MemberOutlivesItsCallersTests {
         volatile int countedAtTheEnd;
     }
 
+    @Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
     static class Counter {
 
         private final Calls calls;

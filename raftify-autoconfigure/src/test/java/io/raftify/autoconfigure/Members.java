@@ -23,9 +23,11 @@ final class Members implements AutoCloseable {
 
     /**
      * Of every member that is not given others. A disk that stalls for a second must not end in an election, and so in
-     * calls of unknown outcome; and a call may wait for an election that happens all the same.
+     * calls of unknown outcome; and a call may wait for an election that happens all the same. Many beans
+     * of these tests break a rule on purpose.
      */
     private static final Map<String, String> PATIENT = Map.of(
+            "raftify.determinism.check", "warn",
             "raftify.election.timeout", "3s",
             "raftify.proposal.timeout", "30s",
             "raftify.read.timeout", "30s");

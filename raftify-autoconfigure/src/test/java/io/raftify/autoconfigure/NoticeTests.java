@@ -26,6 +26,7 @@ class NoticeTests {
             .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, RaftifyAutoConfiguration.class))
             .withPropertyValues(
                     "raftify.standalone=true",
+                    "raftify.determinism.check=warn",
                     "raftify.storage.type=memory",
                     "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one());
 

@@ -111,11 +111,11 @@ class RaftifyPropertiesTests {
 
     @Test
     void whatBecomesOfCodeThatIsNotDeterministicIsBoundAndAWarningByDefault() {
-        assertThat(bind(Map.of("raftify.determinism.check", "fail"))
+        assertThat(bind(Map.of("raftify.determinism.check", "warn"))
                         .determinism()
                         .check())
-                .isEqualTo(DeterminismCheck.FAIL);
-        assertThat(bind(Map.of()).determinism().check()).isEqualTo(DeterminismCheck.WARN);
+                .isEqualTo(DeterminismCheck.WARN);
+        assertThat(bind(Map.of()).determinism().check()).isEqualTo(DeterminismCheck.STRICT);
     }
 
     @Test

@@ -63,7 +63,9 @@ class RemovedPropertiesTests {
         "RAFTIFY_PROPOSAL_GIVEUPAFTER, 2m, GIVE_UP_AFTER",
         "RAFTIFY_PROPOSAL_GIVE_UP_AFTER, 2m, GIVE_UP_AFTER",
         "raftify.proposal.atomic, false, ATOMIC",
-        "RAFTIFY_PROPOSAL_ATOMIC, off, ATOMIC"
+        "RAFTIFY_PROPOSAL_ATOMIC, off, ATOMIC",
+        "raftify.determinism.check, fail, CHECK_FAIL",
+        "RAFTIFY_DETERMINISM_CHECK, FAIL, CHECK_FAIL"
     })
     void failsWithAndWithoutSpringBoot(String name, String value, RemovedProperty removed, CapturedOutput output) {
         assertRefused(() -> boot(environment(name, value), NO_MEMBER), removed, value.strip());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -53,6 +54,7 @@ class ClientStartupTests {
     private final ApplicationContextRunner client = application.withPropertyValues(
             "raftify.client.members[0]=127.0.0.1:" + FreePorts.one(), "raftify.client.timeout=300ms");
 
+    @Deterministic(value = "a client refuses it in any case", ignore = Deterministic.Kind.LOCAL_READ)
     static class Counter {
 
         @ReplicatedState

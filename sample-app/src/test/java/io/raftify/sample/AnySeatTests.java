@@ -22,7 +22,6 @@ import org.springframework.test.web.servlet.client.RestTestClient;
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
             "raftify.standalone=true",
-            "raftify.determinism.check=fail",
             "raftify.node-id=alone",
             "raftify.data-dir=",
             "raftify.proposal.timeout=30s",

@@ -29,7 +29,6 @@ import org.springframework.context.annotation.Import
 @RaftClusterTest(
     classes = [RollingDeploymentTests.Application::class],
     webEnvironment = WebEnvironment.RANDOM_PORT,
-    properties = ["raftify.determinism.check=fail"],
     timeout = "60s",
 )
 class RollingDeploymentTests {

@@ -35,7 +35,12 @@ public enum RemovedProperty {
             "raftify.proposal.atomic",
             "true|on|yes|1",
             "From format level 5 on, an exception undoes the changes of a command by default.",
-            "Remove the property. Declare atomic = false on each command and timer that must keep its changes after an exception.");
+            "Remove the property. Declare atomic = false on each command and timer that must keep its changes after an exception."),
+    CHECK_FAIL(
+            "raftify.determinism.check",
+            "(?!fail$).*",
+            "Every finding of the startup check fails the start by default.",
+            "Remove the property, and fix the findings that the start then names.");
 
     private static final Pattern DASH = Pattern.compile("-(.)");
 

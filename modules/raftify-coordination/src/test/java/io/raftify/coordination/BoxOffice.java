@@ -1,6 +1,7 @@
 package io.raftify.coordination;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -14,6 +15,7 @@ import org.springframework.context.annotation.Import;
 
 /** Timers and effects that compete with the commands of a {@link Workshop}. */
 @NullMarked
+@Deterministic(value = "the test needs a slow command", ignore = Deterministic.Kind.THREADS)
 class BoxOffice {
 
     static final String TIMER = "office.remind";

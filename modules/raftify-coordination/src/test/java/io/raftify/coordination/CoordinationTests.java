@@ -45,7 +45,6 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
             TestApplication.ALL_ADAPTERS,
             TestApplication.SERVE_CLIENTS,
             "raftify.client.timeout=20s",
-            "raftify.determinism.check=fail",
             "raftify.proposal.timeout=20s",
             "raftify.coordination.metadata-store.retention=7d"
         },

@@ -3,6 +3,7 @@ package io.raftify.coordination;
 import static io.raftify.coordination.TestApplication.MINUTE;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -20,6 +21,7 @@ class SliceTests {
     @Import(Misuse.class)
     static class Application {}
 
+    @Deterministic(value = "the test needs this mistake", ignore = Deterministic.Kind.THREADS)
     static class Misuse {
 
         private final RaftLocks locks;

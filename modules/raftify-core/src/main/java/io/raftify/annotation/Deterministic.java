@@ -13,11 +13,15 @@ import java.lang.annotation.Target;
  *
  * <p>Name the kind that you have reviewed in {@link #ignore()}, so that a later mistake of another kind is still reported.
  *
- * <p>On the constructor of an entity, it does not hide the advice for a command that creates the entity with a time or a random value.
+ * <p>On a class, it covers all methods that the class declares. On the class of a replicated bean, it also covers the inherited commands.
+ * On a {@link ReplicatedState} field, it covers that field and the classes in it, which may come from a library.
  *
- * <p>Only {@link Kind#ATOMIC} changes something at run time. The annotation silences no refusal: a command that is called past its proxy stays refused.
+ * <p>Only a mark on the creating method covers a command that creates an entity whose constructor takes a time or a random value.
+ *
+ * <p>Only {@link Kind#ATOMIC} and {@link Kind#TRANSACTION} change something at run time. The annotation suppresses findings only: a command
+ * that is called past its proxy stays refused.
  */
-@Target({ElementType.METHOD, ElementType.CONSTRUCTOR})
+@Target({ElementType.METHOD, ElementType.CONSTRUCTOR, ElementType.TYPE, ElementType.FIELD})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface Deterministic {
@@ -54,8 +58,23 @@ public @interface Deterministic {
         CLOCK,
         /** A command uses a file, a database or the network. */
         IO,
-        /** A command publishes a Spring event. */
+        /** A command publishes a Spring event, or a listener would miss the events of commands. */
         EVENTS,
+        /**
+         * A command is called inside a database transaction, whose rollback would not undo it. Mark the method that has the transaction,
+         * a method on the way, or the command. The mark also allows the call at run time.
+         *
+         * @since 0.1.0
+         */
+        TRANSACTION,
+
+        /**
+         * A command can take effect more often than its caller intends: once on each member, or again for a retry.
+         *
+         * @since 0.1.0
+         */
+        REPEAT,
+
         /** A command starts or waits for other threads. */
         THREADS,
         /** A command calls a method whose Spring advice is not safe there. */

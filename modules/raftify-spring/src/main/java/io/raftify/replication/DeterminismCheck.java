@@ -8,14 +8,11 @@ package io.raftify.replication;
 public enum DeterminismCheck {
     /** No finding is reported. The bytecode is still checked for mistakes that fail the start at every level. */
     OFF,
-    /** Each finding is a warning in the log. */
+    /** Each finding is a warning in the log. A command may also be called inside a database transaction. */
     WARN,
-    /** The application does not start with findings in a bean's own packages or in its values. Other findings are warnings. */
-    FAIL,
 
     /**
-     * The application does not start with any finding, including those in other packages, jars, injected beans and advice. The
-     * exception is a finding of a check that was added or widened after this level was released. It is only logged.
+     * The application does not start with any finding. This is the default.
      *
      * @since 0.1.0
      */

@@ -94,10 +94,9 @@ class ApplicationAnalysisTests {
                         assertThat(context.getBean(RaftNode.class).warnings()).isEmpty());
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"WARN", "FAIL"})
-    void lowerLevelsStartWithAStatusWarning(DeterminismCheck level) {
-        application(level, FaultyCommands.class, FaultyQueries.class)
+    @Test
+    void warnStartsWithAStatusWarning() {
+        application(DeterminismCheck.WARN, FaultyCommands.class, FaultyQueries.class)
                 .run(context -> assertThat(
                                 context.getBean(RaftNode.class).warnings().get("determinism"))
                         .contains("Domain.java:", "It runs in FaultyQueries.", "see the log"));

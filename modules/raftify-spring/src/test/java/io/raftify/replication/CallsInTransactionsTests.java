@@ -1,14 +1,18 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.ReplicationTestSupport.checking;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.LibraryBean;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +22,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
@@ -26,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The warning for a command that is called before the commit of a database transaction. */
+/** A command that is called before the commit of a database transaction is refused, also where the start cannot see that. */
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
 class CallsInTransactionsTests extends CallSuite {
@@ -49,6 +55,12 @@ class CallsInTransactionsTests extends CallSuite {
         @Transactional
         @ReplicatedCommand("stock.sell")
         public void sell() {
+            taken++;
+        }
+
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        @ReplicatedCommand("stock.take-apart")
+        public void takeApart() {
             taken++;
         }
 
@@ -102,10 +114,15 @@ class CallsInTransactionsTests extends CallSuite {
             this.stock = stock;
         }
 
-        /** Has the name of the command that it calls. */
+        /** Has the name of the command that it calls. The start does not follow the callback. */
         @Transactional
-        public void sell() {
-            stock.sell();
+        public void sell(Runnable command) {
+            command.run();
+        }
+
+        @Deterministic(value = "a ticket expires", ignore = Deterministic.Kind.TRANSACTION)
+        public void takeAnyway() {
+            stock.take();
         }
 
         @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
@@ -120,7 +137,11 @@ class CallsInTransactionsTests extends CallSuite {
     }
 
     private ApplicationContextRunner shop() {
-        return context(Stock.class, Bundles.class, Checkout.class, Transactions.class);
+        return shop(DeterminismCheck.STRICT);
+    }
+
+    private ApplicationContextRunner shop(DeterminismCheck level) {
+        return checking(level, context(Stock.class, Bundles.class, Checkout.class, Transactions.class));
     }
 
     private static TransactionTemplate transaction(ApplicationContext context) {
@@ -134,98 +155,116 @@ class CallsInTransactionsTests extends CallSuite {
                 .toList();
     }
 
+    private static void assertRefused(ThrowingCallable call, String... texts) {
+        assertThatIllegalStateException()
+                .isThrownBy(call)
+                .withMessageContainingAll("before its commit", "was not sent", "docs/database.md")
+                .withMessageContainingAll(texts);
+    }
+
+    private static void afterCommit(Runnable task) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                task.run();
+            }
+        });
+    }
+
     @Test
-    void eachCommandIsReportedOnceAndOnlyInTheLog(CapturedOutput output) {
+    void commandInATemplateIsNotSent() {
         shop().run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            Bundles bundles = context.getBean(Bundles.class);
+
+            assertRefused(() -> transaction(context).executeWithoutResult(status -> stock.take()), "'stock.take'");
+            assertRefused(() -> transaction(context).executeWithoutResult(status -> bundles.take()), "'bundles.take'");
+            assertThat(transaction(context).<CompletableFuture<Integer>>execute(status -> stock.takeLater()))
+                    .isCompletedExceptionally();
+            assertThat(stock.taken()).isZero();
+        });
+    }
+
+    @Test
+    void warnRunsTheCommandAndLogsItOnce(CapturedOutput output) {
+        shop(DeterminismCheck.WARN).run(context -> {
             Stock stock = context.getBean(Stock.class);
             for (int i = 0; i < 2; i++) {
                 transaction(context).executeWithoutResult(status -> {
-                    stock.take();
                     stock.take();
                     stock.takeLater().join();
                 });
             }
 
-            assertThat(stock.taken()).isEqualTo(6);
+            assertThat(stock.taken()).isEqualTo(4);
             assertThat(warnings(output))
                     .satisfiesExactly(
-                            line -> assertThat(line)
-                                    .contains("WARN", "'stock.take'", "effects and events can run before the commit")
-                                    .contains("is safe only if", "logging.level.io.raftify."),
+                            line -> assertThat(line).contains("WARN", "'stock.take'"),
                             line -> assertThat(line).contains("'stock.take-later'"));
-            assertThat(node(context).warnings()).isEmpty();
         });
     }
 
     @Test
-    void commitThatFailsIsReportedWithTheTrapOfItsRetry(CapturedOutput output) {
+    void safeCallsRun() {
         shop().run(context -> {
             Stock stock = context.getBean(Stock.class);
-            context.getBean(Transactions.class).failCommits();
-
-            assertThatExceptionOfType(TransactionSystemException.class)
-                    .isThrownBy(() -> transaction(context).executeWithoutResult(status -> stock.take()));
-
-            assertThat(stock.taken()).isOne();
-            assertThat(warnings(output)).singleElement().asString().contains("stays applied", "new generated id");
-        });
-    }
-
-    @Test
-    void safeCallsAreNotReported(CapturedOutput output) {
-        shop().run(context -> {
-            Stock stock = context.getBean(Stock.class);
-            stock.take();
-            transaction(context).executeWithoutResult(status -> stock.taken());
-            transaction(context).executeWithoutResult(status -> {
-                stock.take();
-                status.setRollbackOnly();
-            });
             TransactionTemplate readOnly = transaction(context);
             readOnly.setReadOnly(true);
-            readOnly.executeWithoutResult(status -> stock.take());
 
-            assertThat(stock.taken()).isEqualTo(3);
-            assertThat(warnings(output)).isEmpty();
+            stock.take();
+            readOnly.executeWithoutResult(status -> stock.take());
+            transaction(context).executeWithoutResult(status -> {
+                stock.taken();
+                stock.takeApart();
+                context.getBean(Checkout.class).takeAnyway();
+            });
+
+            assertThat(stock.taken()).isEqualTo(4);
         });
     }
 
     @Test
-    void callsAfterTheCommitRunAndAreNotReported(CapturedOutput output) {
+    void callsAfterTheCommitRun() {
         shop().run(context -> {
             Stock stock = context.getBean(Stock.class);
             transaction(context).executeWithoutResult(status -> {
                 context.publishEvent(new Committed());
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                    @Override
-                    public void afterCommit() {
-                        stock.take();
-                    }
-                });
+                afterCommit(stock::take);
+                afterCommit(stock::sell);
             });
 
-            assertThat(stock.taken()).isEqualTo(2);
-            assertThat(warnings(output)).isEmpty();
+            assertThat(stock.taken()).isEqualTo(3);
         });
     }
 
     @Test
-    void callFromAListenerBeforeTheCommitIsReported(CapturedOutput output) {
+    void newTransactionAfterTheCommitIsRefused() {
         shop().run(context -> {
-            transaction(context).executeWithoutResult(status -> context.publishEvent(new Committing()));
+            Stock stock = context.getBean(Stock.class);
+            TransactionTemplate inner = transaction(context);
+            inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            Runnable task = () -> inner.executeWithoutResult(status -> stock.take());
 
-            assertThat(warnings(output)).singleElement().asString().contains("'stock.take'");
+            assertRefused(() -> transaction(context).executeWithoutResult(status -> afterCommit(task)), "'stock.take'");
+            assertThat(stock.taken()).isZero();
         });
     }
 
     @Test
-    void transactionalCommandIsReportedOnlyInsideItsCallersTransaction(CapturedOutput output) {
-        shop().run(context -> {
-            context.getBean(Stock.class).sell();
-            assertThat(warnings(output)).isEmpty();
+    void callFromAListenerBeforeTheCommitIsRefused() {
+        shop().run(context -> assertRefused(
+                () -> transaction(context).executeWithoutResult(status -> context.publishEvent(new Committing())),
+                "'stock.take'"));
+    }
 
-            context.getBean(Checkout.class).sell();
-            assertThat(warnings(output)).singleElement().asString().contains("'stock.sell'", "Checkout.sell");
+    @Test
+    void transactionalCommandIsRefusedOnlyInsideItsCallersTransaction() {
+        shop().run(context -> {
+            Stock stock = context.getBean(Stock.class);
+
+            stock.sell();
+            assertRefused(() -> context.getBean(Checkout.class).sell(stock::sell), "'stock.sell'", "Checkout.sell");
+            assertThat(stock.taken()).isOne();
         });
     }
 
@@ -233,40 +272,26 @@ class CallsInTransactionsTests extends CallSuite {
     @Test
     @MemberOnly
     @Tag("extended")
-    void transactionalCommandOfAnImportedBeanIsReportedOnlyInsideItsCallersTransaction(CapturedOutput output) {
-        LoopbackMember.client(Stock.class)
+    void transactionalCommandOfAnImportedBeanIsRefusedOnlyInsideItsCallersTransaction() {
+        checking(DeterminismCheck.STRICT, LoopbackMember.client(Stock.class))
                 .withAllowBeanDefinitionOverriding(true)
                 .withUserConfiguration(Importer.class, Transactions.class)
                 .run(context -> {
                     RemoteStock stock = context.getBean(RemoteStock.class);
-                    stock.sell();
-                    assertThat(warnings(output)).isEmpty();
 
-                    transaction(context).executeWithoutResult(status -> stock.sell());
-                    assertThat(warnings(output)).singleElement().asString().contains("'stock.sell'");
+                    stock.sell();
+                    assertRefused(() -> transaction(context).executeWithoutResult(status -> stock.sell()), "'stock.sell'");
                 });
     }
 
     @Test
-    void nestedCommandIsNotReported(CapturedOutput output) {
-        shop().run(context -> {
-            transaction(context)
-                    .executeWithoutResult(
-                            status -> context.getBean(Bundles.class).take());
-
-            assertThat(warnings(output)).singleElement().asString().contains("'bundles.take'");
-        });
-    }
-
-    @Test
     @MemberOnly
-    void libraryBeanIsNotReported(CapturedOutput output) {
-        context(Quota.class, Transactions.class).run(context -> {
+    void libraryBeanMayBeCalled() {
+        checking(DeterminismCheck.STRICT, context(Quota.class, Transactions.class)).run(context -> {
             Integer used = transaction(context)
                     .execute(status -> context.getBean(Quota.class).use());
 
             assertThat(used).isOne();
-            assertThat(warnings(output)).isEmpty();
         });
     }
 }

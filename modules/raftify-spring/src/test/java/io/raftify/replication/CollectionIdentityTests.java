@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.annotation.Deterministic;
@@ -123,8 +123,8 @@ class CollectionIdentityTests {
     }
 
     @Test
-    void aComparisonOrAClassIsAdvice(CapturedOutput output) {
-        assertThat(advice(context(Revealing.class))).contains("a generated subclass", "names 3 places");
+    void aComparisonOrAClassIsAFinding(CapturedOutput output) {
+        assertThat(warning(context(Revealing.class))).contains("a generated subclass", "names 3 places");
 
         assertThat(output)
                 .contains(
@@ -136,7 +136,7 @@ class CollectionIdentityTests {
 
     @Test
     void otherComparisonsNeedNoAdvice(CapturedOutput output) {
-        assertThat(advice(context(Correct.class))).isEmpty();
+        assertThat(warning(context(Correct.class))).isEmpty();
         assertThat(output).doesNotContain("were not checked");
     }
 }

@@ -83,22 +83,18 @@ class DeterminismTests {
     @ParameterizedTest
     @MethodSource("pairs")
     void whatWouldMakeMembersDifferIsFoundAndItsCounterpartIsNot(Class<?> bad, String finding, Class<?> good) {
-        context(DeterminismCheck.FAIL, bad)
+        context(DeterminismCheck.STRICT, bad)
                 .run(context -> assertThat(failure(context).problem())
                         .contains(finding)
                         .contains("NonDeterministicBeans.java:"));
-        context(DeterminismCheck.FAIL, good).run(context -> assertThat(context).hasNotFailed());
+        context(DeterminismCheck.STRICT, good).run(context -> assertThat(context).hasNotFailed());
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {SystemProperty.class, InjectedProperty.class})
-    void aSettingIsNamedButDoesNotFailTheStart(Class<?> bean, CapturedOutput output) {
-        context(DeterminismCheck.FAIL, ConstantValue.class)
-                .run(context -> assertThat(context).hasNotFailed());
+    @ValueSource(classes = {ConstantValue.class, SystemProperty.class, InjectedProperty.class})
+    void aSettingIsNoFinding(Class<?> bean, CapturedOutput output) {
+        context(DeterminismCheck.STRICT, bean).run(context -> assertThat(context).hasNotFailed());
         assertThat(output.getAll()).doesNotContain("reads a property");
-
-        context(DeterminismCheck.FAIL, bean).run(context -> assertThat(context).hasNotFailed());
-        assertThat(output.getAll()).contains("reads a property");
     }
 
     @Test
@@ -107,12 +103,12 @@ class DeterminismTests {
                 Files.readAllLines(Path.of("src/test/java/io/raftify/replication/NonDeterministicBeans.java"));
         int line = source.indexOf("            last = Instant.now().toString();") + 1;
 
-        context(DeterminismCheck.FAIL, WallClock.class)
+        context(DeterminismCheck.STRICT, WallClock.class)
                 .run(context -> assertThat(failure(context))
                         .hasMessageContaining(
                                 "NonDeterministicBeans.java:" + line + ", touch() reads the clock (Instant.now()):")
                         .hasMessageContaining("Take the time from CommandContext.time()")
-                        .hasMessageContaining("'raftify.determinism.check' is 'fail'"));
+                        .hasMessageContaining("'raftify.determinism.check' is 'strict'"));
     }
 
     @Test
@@ -135,7 +131,7 @@ class DeterminismTests {
 
     @Test
     void aReviewWithoutAReasonIsNone() {
-        context(DeterminismCheck.FAIL, ReviewedWithoutReason.class)
+        context(DeterminismCheck.STRICT, ReviewedWithoutReason.class)
                 .run(context -> assertThat(failure(context)).hasMessageContaining("touch() reads the clock"));
     }
 

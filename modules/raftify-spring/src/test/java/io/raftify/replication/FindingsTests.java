@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.checking;
 import static io.raftify.replication.ReplicationTestSupport.failure;
 import static io.raftify.replication.ReplicationTestSupport.findings;
@@ -110,18 +109,15 @@ class FindingsTests {
                 "counters.forEach(each -> each[0]++);",
                 "Collections.reverse(counters);"
             })
-    void whatPreview4DidNotFindFailsOnlyAStrictStart(String code) throws IOException {
-        ApplicationContextRunner shop = shop("", code);
-
-        assertThat(failure(checking(DeterminismCheck.FAIL, shop))).isEmpty();
-        assertThat(findings(shop)).contains("could make members differ");
+    void aMistakeBehindAnInterfaceOrACallbackFailsTheStart(String code) throws IOException {
+        assertThat(findings(shop("", code))).contains("could make members differ");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"total = new Timed().next();", "counters.get(0)[0]++;", "counters.clear();", "total = sum();"})
-    void aMistakeInTheBeansOwnPackageFailsWithFail(String code) throws IOException {
-        assertThat(failure(checking(DeterminismCheck.FAIL, shop("", code)))).contains("is 'fail'");
+    void aMistakeInTheBeansOwnPackageFailsTheStart(String code) throws IOException {
+        assertThat(failure(checking(DeterminismCheck.STRICT, shop("", code)))).contains("is 'strict'");
     }
 
     @ParameterizedTest
@@ -133,7 +129,7 @@ class FindingsTests {
                 "item.tags = new HashSet<>(List.of(1L, 2L)); total = item.tags.iterator().next();",
                 "Runnable task = new Task(this); task.run();"
             })
-    void aMistakeInAHelperOfTheBeanFailsWithFail(String code) throws IOException {
+    void aMistakeInAHelperOfTheBeanFailsTheStart(String code) throws IOException {
         CompiledApp app = new CompiledApp(directory, """
                 static Map<Long, Long> table() { return new HashMap<>(); }
                 static class Item { Set<Long> tags; }
@@ -150,7 +146,7 @@ class FindingsTests {
                 }
                 """.formatted(code));
 
-        assertThat(ReplicationTestSupport.failure(checking(DeterminismCheck.FAIL, app.context("Shop"))))
+        assertThat(ReplicationTestSupport.failure(checking(DeterminismCheck.STRICT, app.context("Shop"))))
                 .containsPattern("depends on the order of a hash table|reads the clock");
     }
 
@@ -180,7 +176,7 @@ class FindingsTests {
                 public static class Log { @ReplicatedState long last; @ReplicatedCommand("add") public void add(Stamp stamp) { last = stamp.time(); } }
                 """);
 
-        assertThat(failure(checking(DeterminismCheck.FAIL, app.context("Log"))))
+        assertThat(failure(checking(DeterminismCheck.STRICT, app.context("Log"))))
                 .contains("It runs in every member that rebuilds an object of Stamp from the log or a snapshot.");
     }
 
@@ -221,8 +217,8 @@ class FindingsTests {
                 .context("Desk");
     }
 
-    private String adviceForDesk(String command, String query) throws IOException {
-        return advice(desk(command, query));
+    private String findingsOfDesk(String command, String query) throws IOException {
+        return findings(desk(command, query));
     }
 
     @ParameterizedTest
@@ -234,13 +230,13 @@ class FindingsTests {
                 "last = ticket.toString();",
                 "last = String.valueOf(bytes);"
             })
-    void storingTheDefaultTextOfAnObjectIsAdvice(String command) throws IOException {
-        assertThat(adviceForDesk(command, "")).contains("has no toString()");
+    void storingTheDefaultTextOfAnObjectIsAFinding(String command) throws IOException {
+        assertThat(findingsOfDesk(command, "")).contains("has no toString()");
     }
 
     @Test
     void aDefaultTextThatIsNotStoredOrDoesNotVaryIsNoFinding() throws IOException {
-        assertThat(adviceForDesk("""
+        assertThat(findingsOfDesk("""
                         last = "" + new Named() + new Hashed() + ticket.id + ticket.link + notes;
                         System.out.println(new StringBuilder().append("got " + ticket));
                         List<String> problems = new ArrayList<>();
@@ -250,25 +246,25 @@ class FindingsTests {
     }
 
     @Test
-    void aQueryThatChangesAnEntityAfterACastGetsAdvice() throws IOException {
+    void aQueryThatChangesAnEntityAfterACastIsAFinding() throws IOException {
         String cast = "Optional.ofNullable(%s).map(Ticket.class::cast).orElseThrow().setLink(null);";
 
-        assertThat(adviceForDesk("", cast.formatted("tickets.get(1L)"))).contains("state in a query");
-        assertThat(adviceForDesk("", "Ticket.class.cast(tickets.get(1L)).setLink(null);"))
+        assertThat(findingsOfDesk("", cast.formatted("tickets.get(1L)"))).contains("state in a query");
+        assertThat(findingsOfDesk("", "Ticket.class.cast(tickets.get(1L)).setLink(null);"))
                 .contains("state in a query");
-        assertThat(adviceForDesk("", cast.formatted("new Ticket()"))).isEmpty();
+        assertThat(findingsOfDesk("", cast.formatted("new Ticket()"))).isEmpty();
     }
 
     @Test
-    void aThreadLocalBehindAGetterIsAdviceUnlessTheCommandSetsIt() throws IOException {
-        assertThat(adviceForDesk("last = user().get();", "")).contains("the thread local Desk.user");
+    void aThreadLocalBehindAGetterIsAFindingUnlessTheCommandSetsIt() throws IOException {
+        assertThat(findingsOfDesk("last = user().get();", "")).contains("the thread local Desk.user");
         assertThat(findings(desk("user().set(last); last = user.get();", ""))).doesNotContain("the thread local");
     }
 
     @Test
     void aThreadLocalFailsAStrictStartUnlessItIsOnlyLogged() throws IOException {
         assertThat(findings(desk("last = user.get();", ""))).contains("the thread local Desk.user");
-        assertThat(adviceForDesk("org.slf4j.LoggerFactory.getLogger(Desk.class).info(user().get() + user.get());", ""))
+        assertThat(findingsOfDesk("org.slf4j.LoggerFactory.getLogger(Desk.class).info(user().get() + user.get());", ""))
                 .isEmpty();
     }
 

@@ -1,7 +1,8 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.findings;
+import static io.raftify.replication.ReplicationTestSupport.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -509,7 +510,7 @@ class HiddenWriteTests {
 
     @Test
     void aFailureAfterAHiddenWriteIsReportedAndFailsTheOuterCommand(CapturedOutput output) {
-        assertThat(advice(context(Inner.class, Reported.class))).isNotEmpty();
+        assertThat(warning(context(Inner.class, Reported.class))).isNotEmpty();
         assertThat(output.getAll())
                 .contains(commandsOf(Reported.class).stream()
                         .map(command -> "inside Reported." + command.getName() + "()")
@@ -525,7 +526,7 @@ class HiddenWriteTests {
 
     @Test
     void aRefusalBeforeTheFirstWriteCanBeCaught() {
-        assertThat(advice(context(Inner.class, Correct.class))).isEmpty();
+        assertThat(findings(context(Inner.class, Correct.class))).isEmpty();
 
         callAll(Correct.class, true);
     }

@@ -133,7 +133,7 @@ class IndirectCodeTests {
                         return rules;
                     }
                     @Bean @Deterministic("the same in every deployment") Agreed agreed(@Value("7") int limit) { return new Agreed(limit); }
-                    @Bean IntSupplier fee(@Value("7") int fee) { return () -> fee; } // a property
+                    @Bean IntSupplier fee(@Value("7") int fee) { return () -> fee; }
                     @Bean java.text.DateFormat local() { return new java.text.SimpleDateFormat("dd"); }
                     @Bean java.text.DateFormat zoned() { var made = new java.text.SimpleDateFormat("dd"); made.setTimeZone(TimeZone.getTimeZone("Etc/UTC")); return made; }
                     @Bean Printer printer() { return new Printer(new java.text.SimpleDateFormat("dd")); }
@@ -178,12 +178,12 @@ class IndirectCodeTests {
                         desk.book(1L, null);
                         validator.validate(form);
                         used = rules.fixed + agreed.limit() + fee.getAsInt();
-                        used = rules.doubled; // Rules.doubled
-                        used = rules.region; // Rules.region
-                        used = rules.cap; // Rules.cap
-                        used = rules.copied; // Rules.copied
-                        used = rules.set; // Rules.set
-                        used = bound.limit; // the property in the field 'limit'
+                        used = rules.doubled;
+                        used = rules.region;
+                        used = rules.cap;
+                        used = rules.copied;
+                        used = rules.set;
+                        used = bound.limit;
                     }
                 }
             }
@@ -223,8 +223,12 @@ class IndirectCodeTests {
     void oneStartNamesExactlyTheFaultyLines(@TempDir Path directory, CapturedOutput output) throws IOException {
         new CompiledApp(directory, List.of(CompiledApp.jar(directory, "Domain", DOMAIN)), BEANS)
                 .context("Wiring", "Shop")
-                .run(context ->
-                        assertThat(context.getBean(RaftNode.class).warnings()).containsOnlyKeys("determinism"));
+                .run(context -> {
+                    assertThat(context.getBean(RaftNode.class).warnings()).containsOnlyKeys("determinism");
+                    assertThat(context.getBean(ReplicatedBeans.class).parts().discovery.settings())
+                            .map(setting -> setting.name().replaceFirst(".*[.]", ""))
+                            .contains("doubled", "region", "cap", "copied", "set", "limit");
+                });
 
         Map<String, String> found = PrintedFindings.byPlace(output.getOut());
         List<String> source = DOMAIN.lines().toList();

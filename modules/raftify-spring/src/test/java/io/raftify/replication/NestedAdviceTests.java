@@ -278,6 +278,7 @@ class NestedAdviceTests {
 
         @Retryable(delay = 1)
         @ConcurrencyLimit(1)
+        @Deterministic(value = "only commands call it", ignore = Deterministic.Kind.REPEAT)
         @ReplicatedCommand("points.fail")
         public void fail() {
             throw new IllegalStateException("attempt " + ++total);

@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -41,7 +41,7 @@ class NestedAtomicTests {
 
     @Test
     void callersThatKeepChangesAreAdvisedToBecomeAtomic(CapturedOutput output) {
-        assertThat(advice(context(Orders.class, Plain.class))).contains("NestedAtomicBeans.java:", MAKE_ATOMIC);
+        assertThat(warning(context(Orders.class, Plain.class))).contains("NestedAtomicBeans.java:", MAKE_ATOMIC);
 
         assertThat(pairsIn(output)).containsExactlyInAnyOrderElementsOf(pairsOfAllCommands(Plain.class));
         assertThat(output).contains("[ATOMIC]").doesNotContain(CHECK_FIRST);
@@ -49,7 +49,7 @@ class NestedAtomicTests {
 
     @Test
     void callersThatCatchAreAdvisedToCheckFirst(CapturedOutput output) {
-        assertThat(advice(context(Orders.class, Catching.class))).contains(CHECK_FIRST);
+        assertThat(warning(context(Orders.class, Catching.class))).contains(CHECK_FIRST);
 
         assertThat(pairsIn(output)).containsExactlyInAnyOrderElementsOf(pairsOfAllCommands(Catching.class));
         assertThat(output).doesNotContain(MAKE_ATOMIC);
@@ -75,13 +75,13 @@ class NestedAtomicTests {
 
     @Test
     void anExceptionThatLeavesAnAtomicCallerNeedsNoAdvice(CapturedOutput output) {
-        assertThat(advice(context(Orders.class, Correct.class))).isEmpty();
+        assertThat(warning(context(Orders.class, Correct.class))).isEmpty();
         assertThat(output).doesNotContain("were not checked");
     }
 
     @Test
     void aCommandThatChecksFirstMayBeCaught(CapturedOutput output) {
-        assertThat(advice(context(Seats.class, BoxOffice.class))).isEmpty();
+        assertThat(warning(context(Seats.class, BoxOffice.class))).isEmpty();
         assertThat(output).doesNotContain("were not checked");
 
         context(Seats.class, BoxOffice.class).run(context -> {
@@ -93,7 +93,7 @@ class NestedAtomicTests {
 
     @Test
     void aCatchOnThisMustNotTakeAnAccidentAfterAWrite(CapturedOutput output) {
-        assertThat(advice(context(CarelessSeats.class))).contains("passes no proxy", "and then throw at");
+        assertThat(warning(context(CarelessSeats.class))).contains("passes no proxy", "and then throw at");
 
         assertThat(pairsIn(output))
                 .containsExactlyInAnyOrder(
@@ -103,7 +103,7 @@ class NestedAtomicTests {
 
     @Test
     void anAtomicCommandMustNotCallOneThatKeepsItsChanges(CapturedOutput output) {
-        assertThat(advice(context(Logins.class))).contains("Send the inner command on its own");
+        assertThat(warning(context(Logins.class))).contains("Send the inner command on its own");
 
         assertThat(pairsIn(output))
                 .containsExactlyInAnyOrder(
@@ -113,14 +113,14 @@ class NestedAtomicTests {
 
     @Test
     void aReviewSilencesOnlyTheCallsThatPassIt(CapturedOutput output) {
-        advice(context(Orders.class, Reviewed.class));
+        warning(context(Orders.class, Reviewed.class));
 
         assertThat(pairsIn(output)).containsExactly("Orders.place(String) inside Reviewed.unreviewed(String)");
     }
 
     @Test
     void anInheritedCommandCountsWithTheMethodsOfItsOwnBean(CapturedOutput output) {
-        advice(context().withBean("books", Books.class).withBean("pens", Pens.class));
+        warning(context().withBean("books", Books.class).withBean("pens", Pens.class));
 
         assertThat(pairsIn(output)).containsExactly("Books.save(String) inside Books.offer(String)");
     }

@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,7 +65,7 @@ class OverwrittenValuesTests {
                 void setWeight(double value) { weight = value; }
                 """, "", "");
 
-        assertThat(advice(app.context("Shop"))).isEmpty();
+        assertThat(findings(app.context("Shop"))).isEmpty();
         Object order = app.call("Make", "order");
         ReflectionTestUtils.setField(order, "id", null);
         app.run(
@@ -80,7 +79,7 @@ class OverwrittenValuesTests {
     void aCommandMayUseAConstructorThatTakesTheId() throws IOException {
         String order = "UUID id; Order() { this(UUID.randomUUID()); } Order(UUID id) { this.id = id; }";
 
-        assertThat(advice(shop("", order, "orders.add(new Order(context.uuid()));")))
+        assertThat(findings(shop("", order, "orders.add(new Order(context.uuid()));")))
                 .isEmpty();
     }
 
@@ -101,7 +100,7 @@ class OverwrittenValuesTests {
     @ValueSource(strings = {"orders.add(new Order());", "note = Optional.ofNullable(note).orElseGet(Note::new);"})
     void aCommandThatCreatesTheEntityIsNamed(String command) throws IOException {
         assertThat(findings(shop(ID, "", command))).contains("makes a random id", "It runs in Shop.save(");
-        assertThat(advice(shop(ID + REVIEWED + "Base() {}", "", command)))
+        assertThat(findings(shop(ID + REVIEWED + "Base() {}", "", command)))
                 .contains("makes a random id", "It runs in Shop.save(", "@Deterministic on a constructor");
     }
 
@@ -109,7 +108,7 @@ class OverwrittenValuesTests {
     void onlyAReviewOfTheCallerHidesTheAdvice() throws IOException {
         String order = REVIEWED + "Order() {}";
 
-        assertThat(advice(shop(ID, order, "orders.add(new Order());"))).contains("makes a random id");
-        assertThat(advice(shop(ID, order, "reviewed();"))).isEmpty();
+        assertThat(findings(shop(ID, order, "orders.add(new Order());"))).contains("makes a random id");
+        assertThat(findings(shop(ID, order, "reviewed();"))).isEmpty();
     }
 }

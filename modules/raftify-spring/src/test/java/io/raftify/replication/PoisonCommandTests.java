@@ -329,7 +329,7 @@ class PoisonCommandTests {
         @Bean
         @Primary
         ReplicationSettings impatientSettings() {
-            return new ReplicationSettings("n1", Duration.ofMillis(300), Duration.ofSeconds(60));
+            return new ReplicationSettings("n1", Duration.ofMillis(300), Duration.ofSeconds(60), DeterminismCheck.WARN, null);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -306,7 +305,7 @@ class PrefixLookupTests {
 
     @Test
     void startupCheckFindsAQueryThatWritesThroughTheView() {
-        assertThat(advice(context(Tickets.class))).isEmpty();
+        assertThat(findings(context(Tickets.class))).isEmpty();
         assertThat(findings(context(TakesInAQuery.class))).contains("peek", "open", "pollFirstEntry");
     }
 }

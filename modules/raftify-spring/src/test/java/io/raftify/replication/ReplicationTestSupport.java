@@ -51,13 +51,13 @@ public final class ReplicationTestSupport {
         return failure(checking(DeterminismCheck.STRICT, context));
     }
 
-    /** The first finding of a strict start, which must succeed; empty if there is none. */
-    static String advice(ApplicationContextRunner context) {
-        StringBuilder advice = new StringBuilder();
-        checking(DeterminismCheck.STRICT, context)
-                .run(started -> advice.append(
+    /** The first finding of a start with {@code warn}, which must succeed; empty if there is none. */
+    static String warning(ApplicationContextRunner context) {
+        StringBuilder warning = new StringBuilder();
+        checking(DeterminismCheck.WARN, context)
+                .run(started -> warning.append(
                         started.getBean(SingleMemberNode.class).warnings().getOrDefault("determinism", "")));
-        return advice.toString();
+        return warning.toString();
     }
 
     /** Why the start fails; empty if it succeeds. */
@@ -96,9 +96,11 @@ public final class ReplicationTestSupport {
     @Configuration(proxyBeanMethods = false)
     static class Member {
 
+        /** Many beans of these tests break a rule on purpose, for example to count how often a command runs. */
         @Bean
         ReplicationSettings settings() {
-            return new ReplicationSettings("n1", Duration.ofSeconds(60), Duration.ofSeconds(60));
+            return new ReplicationSettings(
+                    "n1", Duration.ofSeconds(60), Duration.ofSeconds(60), DeterminismCheck.WARN, null);
         }
 
         @Bean

@@ -155,10 +155,10 @@ class ServicesAndRepositoriesTests {
 
     @Test
     void aServiceThatChangesUnreplicatedObjectsIsRefused() {
-        context(Forgetful.class)
+        ReplicationTestSupport.checking(DeterminismCheck.STRICT, context(Forgetful.class))
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContainingAll("no field marked @ReplicatedState", "Counter.last"));
+                        .hasMessageContainingAll("in a @ReplicatedState field", "Counter.last"));
     }
 
     abstract static class Entity {

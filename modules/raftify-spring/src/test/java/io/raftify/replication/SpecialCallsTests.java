@@ -89,7 +89,7 @@ class SpecialCallsTests {
                 "consume();"
             })
     void waitWithoutALimitStopsAllMembersAndComesFirst(String wait) throws IOException {
-        assertThat(causes(DeterminismCheck.FAIL, "work();\n" + wait))
+        assertThat(causes(DeterminismCheck.STRICT, "work();\n" + wait))
                 .hasSizeGreaterThan(4)
                 .first()
                 .asString()
@@ -100,7 +100,7 @@ class SpecialCallsTests {
     @Test
     void waitWithALimitKeepsItsPlace() throws IOException {
         List<String> causes =
-                causes(DeterminismCheck.FAIL, "work();\nlatch.await(1, java.util.concurrent.TimeUnit.SECONDS);");
+                causes(DeterminismCheck.STRICT, "work();\nlatch.await(1, java.util.concurrent.TimeUnit.SECONDS);");
 
         assertThat(causes).noneMatch(cause -> cause.contains(STOPS_ALL));
         assertThat(causes).last().asString().contains(FINISH_OR_THROW).endsWith("[THREADS]");
@@ -115,7 +115,7 @@ class SpecialCallsTests {
                 "java.util.concurrent.CompletableFuture.runAsync(this::work);"
             })
     void callThatHandsWorkOnComesBeforeTheFindingsInThatWork(String handOff) throws IOException {
-        assertThat(causes(DeterminismCheck.FAIL, handOff))
+        assertThat(causes(DeterminismCheck.STRICT, handOff))
                 .hasSizeGreaterThan(4)
                 .first()
                 .asString()
@@ -157,12 +157,12 @@ class SpecialCallsTests {
                 .contains("CommandContext.publish(event)", "Resync", "only the leader's connections")
                 .doesNotContain("To write or send")
                 .endsWith("[IO]");
-        assertThat(failure(checking(DeterminismCheck.FAIL, workshop(send)))).isEmpty();
+        assertThat(failure(checking(DeterminismCheck.WARN, workshop(send)))).isEmpty();
     }
 
     @Test
     void grpcStreamGetsEventsTooButAnotherServerGetsAnEffect() throws IOException {
-        assertThat(causes(DeterminismCheck.FAIL, "stream.onNext(\"changed\");"))
+        assertThat(causes(DeterminismCheck.STRICT, "stream.onNext(\"changed\");"))
                 .singleElement()
                 .asString()
                 .contains("CommandContext.publish(event)");

@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -13,12 +14,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @EnableTransactionManagement(proxyTargetClass = true)
 public class Transactions extends AbstractPlatformTransactionManager {
 
-    private volatile boolean failsCommits;
-
-    void failCommits() {
-        failsCommits = true;
-    }
-
     @Override
     protected Object doGetTransaction() {
         return new Object();
@@ -30,14 +25,21 @@ public class Transactions extends AbstractPlatformTransactionManager {
     }
 
     @Override
+    protected Object doSuspend(Object transaction) {
+        return transaction;
+    }
+
+    @Override
+    protected void doResume(@Nullable Object transaction, Object suspended) {}
+
+    @Override
     protected void doBegin(Object transaction, TransactionDefinition definition) {}
 
     @Override
-    protected void doCommit(DefaultTransactionStatus status) {
-        if (failsCommits) {
-            throw new TransactionSystemException("The connection was lost.");
-        }
-    }
+    protected void doCommit(DefaultTransactionStatus status) {}
+
+    @Override
+    protected void doSetRollbackOnly(DefaultTransactionStatus status) {}
 
     @Override
     protected void doRollback(DefaultTransactionStatus status) {}

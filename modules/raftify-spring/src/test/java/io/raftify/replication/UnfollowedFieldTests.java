@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static java.util.Objects.requireNonNull;
@@ -141,7 +140,7 @@ class UnfollowedFieldTests {
 
     @Test
     void helperThatHoldsAnObjectWhichARestoreReplacesIsReported() {
-        assertThat(advice(context(Books.class))).contains("Poster.ledger", "keeps the old one");
+        assertThat(findings(context(Books.class))).contains("Poster.ledger", "keeps the old one");
     }
 
     static class Shelves {
@@ -158,7 +157,7 @@ class UnfollowedFieldTests {
 
     @Test
     void fieldThatHoldsANestedCollectionIsReported() {
-        assertThat(advice(context(Shelves.class))).contains("Shelves.first", "keeps the old one");
+        assertThat(findings(context(Shelves.class))).contains("Shelves.first", "keeps the old one");
     }
 
     record Numbering(AtomicLong last, List<Long> issued) {
@@ -185,7 +184,7 @@ class UnfollowedFieldTests {
 
     @Test
     void helperMayHoldTheCollectionOrTheAtomicHolderOfAField() {
-        assertThat(findings(context(Invoices.class)) + advice(context(Invoices.class)))
+        assertThat(findings(context(Invoices.class)))
                 .isEmpty();
         context(Invoices.class).run(context -> {
             Invoices invoices = context.getBean(Invoices.class);

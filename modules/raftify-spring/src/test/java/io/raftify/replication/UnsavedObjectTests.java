@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,7 +87,7 @@ class UnsavedObjectTests {
 
     @Test
     void entityOfAnOpenTypeThatAStreamedIndexHoldsIsRolledBack() {
-        assertThat(findings(context(Bank.class)) + advice(context(Bank.class))).isEmpty();
+        assertThat(findings(context(Bank.class))).isEmpty();
         context(Bank.class).run(context -> {
             Bank bank = context.getBean(Bank.class);
             bank.open("a");
@@ -124,7 +123,7 @@ class UnsavedObjectTests {
 
     @Test
     void markedFieldOfAHelperThatIsNoBeanIsReported() {
-        assertThat(advice(context(Orders.class))).contains("Sequence.last", "no replicated bean");
+        assertThat(findings(context(Orders.class))).contains("Sequence.last", "no replicated bean");
     }
 
     static final class Totals {
@@ -172,6 +171,6 @@ class UnsavedObjectTests {
 
     @Test
     void derivedFieldOfAHelperIsReported() {
-        assertThat(advice(context(Budget.class))).contains("Totals.total", "outside the state");
+        assertThat(findings(context(Budget.class))).contains("Totals.total", "outside the state");
     }
 }

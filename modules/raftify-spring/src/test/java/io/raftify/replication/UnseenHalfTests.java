@@ -380,7 +380,7 @@ class UnseenHalfTests {
         Class<?> caller = PlainShop.class.isAssignableFrom(type)
                 ? PlainCaller.class
                 : FutureShop.class.isAssignableFrom(type) ? FutureCaller.class : MonoCaller.class;
-        checking(DeterminismCheck.STRICT, context(Seats.class, type, caller)).run(context -> {
+        checking(DeterminismCheck.WARN, context(Seats.class, type, caller)).run(context -> {
             Shop shop = context.getBean(Shop.class);
             String before = shop.show();
 

@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -58,7 +58,7 @@ class UnseenInnerWriteTests {
     }
 
     private static void assertNoHalfStays(Class<? extends Inner> type) {
-        assertThat(advice(context(type, Batch.class))).contains("can fail after a write");
+        assertThat(findings(context(type, Batch.class))).contains("can fail after a write");
         context(type, Batch.class).run(context -> {
             Inner inner = context.getBean(Inner.class);
             String before = inner.show();

@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.context;
+import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -44,7 +44,7 @@ class WatchedInnerCallTests {
     }
 
     private static ApplicationContextRunner withoutFinding(Class<?>... beans) {
-        assertThat(advice(context(beans))).isEmpty();
+        assertThat(findings(context(beans))).isEmpty();
         return context(beans);
     }
 

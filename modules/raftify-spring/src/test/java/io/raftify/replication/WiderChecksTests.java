@@ -1,8 +1,8 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.checking;
 import static io.raftify.replication.ReplicationTestSupport.failure;
+import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -96,20 +96,20 @@ class WiderChecksTests {
                 "final List<String> field = indexed ? Collections.unmodifiableList(notes) : null;"
             })
     void aSnapshotQueryMayReadAFieldThatHoldsNoHeapState(String field) throws IOException {
-        assertThat(advice(shop(field + READS_FIELD))).isEmpty();
+        assertThat(findings(shop(field + READS_FIELD))).isEmpty();
     }
 
     @Test
     void onlyAKnownViewOfHeapStateFailsASnapshotQuery() throws IOException {
-        assertThat(advice(shop("final List<String> field = settings.names();" + READS_FIELD)))
-                .contains("can read Shop.field");
+        assertThat(findings(shop("final List<String> field = settings.names();" + READS_FIELD)))
+                .isEmpty();
         assertThat(failure(shop("final List<String> field = Collections.unmodifiableList(notes);" + READS_FIELD)))
                 .contains("The snapshot query can read Shop.field");
     }
 
     @Test
-    void aHashTableThatAnotherClassAssignsIsAdvice() throws IOException {
-        assertThat(advice(shop("@ReplicatedCommand(\"sum\") public long sum() { return model.Model.Sums.of(1); }")))
+    void aHashTableThatAnotherClassAssignsIsAFinding() throws IOException {
+        assertThat(findings(shop("@ReplicatedCommand(\"sum\") public long sum() { return model.Model.Sums.of(1); }")))
                 .contains("the order of a hash table");
     }
 
@@ -125,7 +125,7 @@ class WiderChecksTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"Ledger", "Archive", "Counting"})
-    void aFindingThatWasIndirectStaysIndirect(String bean) throws IOException {
+    void warnToleratesAFindingInAnotherBean(String bean) throws IOException {
         CompiledApp app = new CompiledApp(directory, """
             static int saved;
             public static class Prices {
@@ -151,7 +151,7 @@ class WiderChecksTests {
             """);
         ApplicationContextRunner context = app.context("Prices", "Statistics", bean);
 
-        assertThat(failure(checking(DeterminismCheck.FAIL, context))).isEmpty();
+        assertThat(failure(checking(DeterminismCheck.WARN, context))).isEmpty();
         assertThat(failure(checking(DeterminismCheck.STRICT, context))).contains("could make members differ");
     }
 
@@ -159,15 +159,15 @@ class WiderChecksTests {
     void aLambdaThatRunsInAConstructorOfAnotherPackageIsPartOfItsCaller() throws IOException {
         String sum = "public int sum() { return new model.Model.Totals(this, List.of(1)).sum; }";
 
-        assertThat(advice(shop("@ReplicatedCommand(\"sum\")" + sum))).isEmpty();
+        assertThat(findings(shop("@ReplicatedCommand(\"sum\")" + sum))).isEmpty();
         assertThat(failure(shop(sum))).contains("past the proxy");
     }
 
     @Test
-    void aLambdaThatOutlivesSuchAConstructorIsAdvice() throws IOException {
+    void aLambdaThatOutlivesSuchAConstructorIsNoFinding() throws IOException {
         String sum = "public int sum() { return new model.Model.Deferred(this).later.getAsInt(); }";
 
-        assertThat(advice(shop("@ReplicatedCommand(\"sum\")" + sum))).contains("to a lambda");
+        assertThat(findings(shop("@ReplicatedCommand(\"sum\")" + sum))).isEmpty();
     }
 
     @Test

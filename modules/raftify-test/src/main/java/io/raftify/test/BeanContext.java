@@ -41,9 +41,16 @@ final class BeanContext implements AutoCloseable {
         context.register(ReplicationConfiguration.class);
         components.forEach(context::register);
         context.registerBean(OptionalReceivers.class);
-        context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, PATIENCE, PATIENCE));
+        context.registerBean(ReplicationSettings.class, this::replicationSettings);
         context.registerBean(
                 ReplicatedStateMachine.class, () -> new ReplicatedStateMachine(context.getBean(ReplicatedBeans.class)));
+    }
+
+    private ReplicationSettings replicationSettings() {
+        return Binder.get(context.getEnvironment())
+                .bind("raftify.determinism.check", io.raftify.replication.DeterminismCheck.class)
+                .map(level -> new ReplicationSettings(NODE_ID, PATIENCE, PATIENCE, level, null))
+                .orElseGet(() -> new ReplicationSettings(NODE_ID, PATIENCE, PATIENCE));
     }
 
     /** Commands and queries go through a member, and are recorded. */

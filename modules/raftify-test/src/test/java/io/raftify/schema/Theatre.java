@@ -1,5 +1,6 @@
 package io.raftify.schema;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
@@ -9,6 +10,7 @@ import org.springframework.stereotype.Component;
 
 /** The bean before the changes. */
 @Component
+@Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
 class Theatre {
 
     record Buyer(String name) {}

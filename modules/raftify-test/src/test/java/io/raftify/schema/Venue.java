@@ -1,5 +1,6 @@
 package io.raftify.schema;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.Formerly;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
@@ -12,6 +13,7 @@ import org.springframework.stereotype.Component;
 /** {@link Theatre} after all the changes. */
 @Component
 @Formerly("theatre")
+@Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
 class Venue {
 
     record Buyer(String name, @Nullable String email) {}

@@ -2,6 +2,7 @@ package io.raftify.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -61,6 +62,7 @@ class EditedResultsTests {
         }
     }
 
+    @Deterministic(value = "the test edits the result of a getter", ignore = Deterministic.Kind.LOCAL_READ)
     static class Owners {
 
         @ReplicatedState

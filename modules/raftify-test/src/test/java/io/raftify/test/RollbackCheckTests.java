@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -309,6 +310,7 @@ class RollbackCheckTests {
         BulkImport load = new BulkImport();
     }
 
+    @Deterministic(value = "the test needs a change on another thread", ignore = Deterministic.Kind.THREADS)
     static class Workshop {
 
         @ReplicatedState

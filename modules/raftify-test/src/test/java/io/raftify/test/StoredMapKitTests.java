@@ -4,6 +4,7 @@ import static io.raftify.test.RaftifyAssertions.assertThatBean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
@@ -82,6 +83,7 @@ class StoredMapKitTests {
                 .replays(recording, tally -> assertThat(tally.count("a")).isEqualTo(2));
     }
 
+    @Deterministic(value = "the replay must find this mistake", ignore = Deterministic.Kind.ENVIRONMENT)
     static class Ranking {
 
         @ReplicatedState

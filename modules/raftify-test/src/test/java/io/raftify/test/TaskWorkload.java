@@ -2,6 +2,7 @@ package io.raftify.test;
 
 import io.raftify.annotation.Attempt;
 import io.raftify.annotation.CommandContext;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
@@ -89,6 +90,7 @@ final class TaskWorkload {
     }
 
     /** The handlers report to the receiver, because one that throws should leave no trace in the state. */
+    @Deterministic(value = "the test records each run", ignore = {Deterministic.Kind.ENVIRONMENT, Deterministic.Kind.UNREPLICATED})
     static class Ticks {
         private final TaskReceiver receiver;
 

@@ -31,7 +31,7 @@ class ReleasedChecksTests {
                 .assertLists(
                         Kind.BEAN,
                         broken.stream().map(Start::line).toList(),
-                        "Unless a bean is certainly wrong, let the check give advice.");
+                        "List a refusal only if its bean is certainly wrong. Otherwise narrow the check.");
     }
 
     /** The starts that this version refuses, each at the most lenient level that refuses it. */
@@ -41,7 +41,7 @@ class ReleasedChecksTests {
                 .toList();
         Map<Start, Start> refusals = new LinkedHashMap<>();
         List<Start> open = beans.starts();
-        for (String level : List.of("STRICT", "FAIL", "WARN")) {
+        for (String level : List.of("STRICT", "WARN")) {
             List<Start> starts =
                     open.stream().map(start -> start.with(level, "")).toList();
             open = new ArrayList<>();
@@ -64,7 +64,7 @@ class ReleasedChecksTests {
         return beans.starts().stream()
                 .filter(start -> start.variant() == Variant.INHERITED && !names.contains(start.bean()))
                 .limit(30)
-                .map(start -> start.with("FAIL", ""))
+                .map(start -> start.with("WARN", ""))
                 .toList();
     }
 

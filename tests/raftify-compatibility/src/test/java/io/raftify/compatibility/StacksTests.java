@@ -35,7 +35,8 @@ import org.springframework.util.StringUtils;
 class StacksTests {
 
     private static final String OPEN_SERVICE = "Anybody who can reach";
-    private static final String UNSAFE_REFRESH = "is unsafe";
+    private static final String UNSAFE_REFRESH = "reads a setting that Spring Cloud can refresh";
+    private static final String WARN = "raftify.determinism.check=warn";
     private static final String REFRESHED = "A refresh has changed the settings";
     private static final String PART_OF_BUILD = "a change of one counts as another build";
 
@@ -118,12 +119,13 @@ class StacksTests {
     void refreshOfASettingIsNamedAndItsRemedyLosesNothing() throws Exception {
         List<StackProcess> members = cluster(3);
         for (StackProcess member : members) {
+            member.with("--" + WARN);
             configureTill(member, "bound", 1);
             member.start(Stacks.jarOf("spring-cloud"));
         }
         members.forEach(member -> member.get("/total"));
         StackProcess first = members.get(0);
-        assertThat(first.output()).containsOnlyOnce("[com.example.till.Fees.fee] " + UNSAFE_REFRESH);
+        assertThat(first.output()).containsOnlyOnce(UNSAFE_REFRESH + " (com.example.till.Fees.fee)");
         assertThat(charge(first)).isEqualTo(1);
 
         configureTill(first, "bound", 1, "shop.banner=sale");
@@ -163,11 +165,13 @@ class StacksTests {
     @ParameterizedTest
     @CsvSource({"bound, Fees.fee", "map, MapTill.rates", "own, OwnFeeTill.fee"})
     void excludedSettingKeepsItsValueInARefresh(String profile, String setting) throws Exception {
-        StackProcess member = startTill(profile, 1);
-        assertThat(member.output()).contains("[com.example.till." + setting + "] " + UNSAFE_REFRESH);
-        String exclusion = find("Exclude them with (\\S+), and", member.output());
+        StackProcess member = cluster(1).get(0);
+        configureTill(member, profile, 1);
+        member.start(Stacks.jarOf("spring-cloud"));
+        assertThat(member.awaitExit()).isNotZero();
+        assertThat(member.output()).contains(UNSAFE_REFRESH + " (com.example.till." + setting + ")");
+        String exclusion = find("Set (spring\\S+), and", member.output());
         assertThat(exclusion).contains("com.zaxxer.hikari.HikariDataSource");
-        member.stopGracefully();
 
         member.start(Stacks.jarOf("spring-cloud"), "--" + exclusion);
         member.get("/total");
@@ -180,11 +184,11 @@ class StacksTests {
 
     @ParameterizedTest
     @CsvSource({
-        "bound, Exclude them with, true",
-        "map, Exclude them with, true",
-        "lookup, Inject each one into a field, true",
-        "scoped, raftify.deployment.revision, false",
-        "list, raftify.deployment.revision, false"
+        "bound, never-refreshable, true",
+        "map, never-refreshable, true",
+        "lookup, Inject the value into a field, true",
+        "scoped, Remove @RefreshScope, false",
+        "list, Remove @RefreshScope, false"
     })
     void singleMemberKeepsItsChargesThroughARefreshAndAKill(String profile, String advice, boolean partOfBuild)
             throws Exception {
@@ -220,14 +224,18 @@ class StacksTests {
     }
 
     @Test
-    void listenerThatNeedsATransactionIsNamedOnce() throws Exception {
+    void listenerThatNeedsATransactionFailsTheStart() throws Exception {
         StackProcess member = cluster(1).get(0);
 
         member.start(Stacks.jarOf("modulith"));
+        assertThat(member.awaitExit()).isNotZero();
+        assertThat(member.output()).contains("Listeners.java:", "ofModule(Placed) of Listeners waits for a transaction");
+
+        member.start(Stacks.jarOf("modulith"), "--" + WARN);
 
         assertThat(member.awaitResult()).isEqualTo("true");
         assertThat(member.output())
-                .containsOnlyOnce("waits for a transaction")
+                .containsOnlyOnce("because it waits for a transaction")
                 .contains("com.example.orders.Listeners.ofModule is not called", "@EventListener")
                 .contains("(fallbackExecution = true)", "@Async", "@Transactional(propagation = REQUIRES_NEW)")
                 .doesNotContain("The module's listener was called.");
@@ -317,8 +325,10 @@ class StacksTests {
         return members;
     }
 
+    /** The startup check would refuse these settings. */
     private StackProcess startTill(String profile, int fee) throws IOException {
         StackProcess member = cluster(1).get(0);
+        member.with("--" + WARN);
         configureTill(member, profile, fee);
         member.start(Stacks.jarOf("spring-cloud"));
         member.get("/total");

@@ -1,6 +1,7 @@
 package io.raftify.replication.advice;
 
 import io.raftify.annotation.Deterministic;
+import io.raftify.replication.analysis.Reviews;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
@@ -62,9 +63,7 @@ enum AdviceKind {
         Stream<Method> methods = advice instanceof AbstractAspectJAdvice aspect
                 ? Stream.of(aspect.getAspectJAdviceMethod())
                 : Stream.of(advice.getClass().getMethods());
-        return methods.flatMap(method -> Stream.ofNullable(method.getAnnotation(Deterministic.class)))
-                .anyMatch(review -> !review.value().isBlank()
-                        && (review.ignore().length == 0
-                                || List.of(review.ignore()).contains(Deterministic.Kind.ADVICE)));
+        return methods.anyMatch(method -> Reviews.cover(method, Deterministic.Kind.ADVICE)
+                || Reviews.cover(method.getDeclaringClass(), Deterministic.Kind.ADVICE));
     }
 }

@@ -87,7 +87,7 @@ final class AliasRule {
             return;
         }
         if (holdsReplacedObject(reach, field) || isViewOfReplacedObject(reach, field)) {
-            findings.advise(Cause.ALIAS, site, WriteRule.nameOf(field));
+            findings.add(Cause.ALIAS, site, WriteRule.nameOf(field));
         }
     }
 

@@ -37,27 +37,6 @@ import org.springframework.util.function.SingletonSupplier;
  * The startup analysis of an application's code. It follows all commands and all queries
  * together, so that shared code is read once. Not thread-safe.
  *
- * <p>A finding is <em>direct</em> if it is a common mistake in the bean's own package, or in a class of its state or arguments. The same
- * call in a bean of another package, or behind an interface, is not. Nor is reflection, advice, a stale derived field, or a mistake in a
- * query of another bean that a command calls.
- *
- * <p>These findings are only advice, also with {@code strict}:
- *
- * <ul>
- *   <li>A command feeds a sink or publisher, such as Reactor's {@code Sinks.Many}.
- *   <li>A command creates an entity whose constructor is marked as deterministic, but takes a time or a random value.
- *   <li>The stored text of an object without {@code toString()}.
- *   <li>A thread local behind a getter, or a change of an entity after {@code Class.cast}.
- *   <li>A finding that is not direct, about a value that one class assigns to a field of another class, or about a Kotlin generator in a
- *       property.
- *   <li>A snapshot query reads a field that may be either a view or a copy of heap state.
- *   <li>A command catches the exception of another command that can fail on purpose after a write. If the call is on {@code this}, any
- *       exception after a write counts.
- *   <li>A command with {@code atomic = false} calls an atomic command that can fail on purpose after a write.
- *   <li>An atomic command calls a command that states {@code atomic = false} and can write.
- *   <li>A command compares two collections of the state with {@code ==}, or asks one for its class.
- * </ul>
- *
  * <p>A <em>write</em> changes the replicated state, a journal or a task, or publishes an event. A command fails <em>on purpose</em> by a
  * {@code throw}, {@code orElseThrow}, an assertion or a failed future, unless it catches that exception itself.
  *
@@ -161,10 +140,15 @@ public final class ApplicationAnalysis {
             checkInitializers(beyond.reachOf(initializers(state, commands)));
             checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond);
 
-            settingsOfCommands = new SettingValues(commands, settings).read();
+            settingsOfCommands = new SettingValues(commands, settings).read(rules.inCommands());
             if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
                 fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
             }
+            findings.addAll(new RepeatRule(commands).check());
+            findings.addAll(new ViewRule(commands).check());
+            findings.addAll(new QueryResultRule(commands, queries).check());
+            findings.addAll(new ListenerRule(commands).check(beyond));
+            findings.addAll(new TransactionRule(commands).check(ownForm));
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }
@@ -179,11 +163,8 @@ public final class ApplicationAnalysis {
         return entries;
     }
 
-    /** Only the well-known mistakes count there. */
     private void checkInitializers(Reach reach) {
-        List<Finding> found = new ArrayList<>();
-        reach.sites().forEach(new InputRule(reach, new Settings(reach), new Findings(reach, found))::check);
-        found.stream().filter(Finding::isDirect).forEach(findings::add);
+        reach.sites().forEach(new InputRule(reach, new Settings(reach), Findings.ofInitializers(reach, findings))::check);
     }
 
     /** Only a use in code that is known to run may fail the start. */

@@ -64,32 +64,34 @@ public final class CallSearch {
     /** Returns a test for the wanted methods that can run when this method is called on that bean. */
     public Predicate<Method> from(Class<?> bean, Method method) {
         List<Signature> entry = List.of(CallGraph.signatureOf(bean, method));
-        CallGraph graph = graphOf(bean, entry);
+        CallGraph graph = follow(entry).graph();
         Set<Node> reached = Walk.from(entry, node -> graph.successors(node).stream());
         return wanted -> reached.stream().anyMatch(node -> standsFor(node, wanted));
     }
 
-    private CallGraph graphOf(Class<?> bean, List<Signature> entry) {
-        if (!relevant.hasExamined(bean)) {
-            try {
-                return wholeGraphOf(entry);
-            } catch (RuntimeException | LinkageError tooLargeOrUnreadable) {
-                // If the unreadable code is relevant, the restricted graph throws the same exception.
-                relevant.examine(bean);
-            }
-        }
-        return collaborators
-                .follow(entry, graph -> graph.restrictTo(relevant::contains))
-                .graph();
+    /** The code of these methods of beans, without the parts that cannot lead to a wanted method. */
+    Reach reachOf(List<Signature> entries) {
+        return new Reach(collaborators, follow(entries), entries);
     }
 
-    private CallGraph wholeGraphOf(List<Signature> entry) {
+    private HeldObjects follow(List<Signature> entries) {
+        if (!entries.stream().map(Signature::owner).allMatch(relevant::hasExamined)) {
+            try {
+                return followAll(entries);
+            } catch (RuntimeException | LinkageError tooLargeOrUnreadable) {
+                // If the unreadable code is relevant, the restricted graph throws the same exception.
+                entries.stream().map(Signature::owner).distinct().forEach(relevant::examine);
+            }
+        }
+        return collaborators.follow(entries, graph -> graph.restrictTo(relevant::contains));
+    }
+
+    private HeldObjects followAll(List<Signature> entries) {
         int limit = Math.max(remainingMethods, METHODS_OF_A_SMALL_GRAPH);
         // A graph that fails has spent its limit.
         remainingMethods = 0;
-        CallGraph whole =
-                collaborators.follow(entry, graph -> graph.limitTo(limit)).graph();
-        remainingMethods = limit - whole.methodCount();
+        HeldObjects whole = collaborators.follow(entries, graph -> graph.limitTo(limit));
+        remainingMethods = limit - whole.graph().methodCount();
         return whole;
     }
 

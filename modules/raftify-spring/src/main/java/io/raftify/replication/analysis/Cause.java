@@ -76,13 +76,6 @@ enum Cause {
             "depends on a property",
             "its value may differ between members, or after a restart.",
             "Keep the value in a @ReplicatedState field, and set it with a command of its own. If it never differs, mark the method that copies it @Deterministic(\"why\")."),
-    BUILD_SETTING(
-            Kind.ENVIRONMENT,
-            "reads a property",
-            "you need not act if it has the same value on every member.",
-            "Give every member the same value, and deploy a change like an edit of the code. A change counts as another build only"
-                    + " after all members have run this code with the same value. Keep reading the property in the command, so that"
-                    + " a retry after a change has the same arguments."),
     MACHINE(
             Kind.ENVIRONMENT,
             "asks about its process or machine",
@@ -261,6 +254,55 @@ enum Cause {
             "asks a collection of the state for its class",
             "a generated subclass can stand in for a collection during a command, so members can get different answers.",
             "Use instanceof, or 'is' in Kotlin."),
+    IN_TRANSACTION(
+            Kind.TRANSACTION,
+            "calls a command inside a database transaction",
+            "a rollback does not undo the command, and its effects can run before the commit.",
+            "Call the command before the transaction, and write the rows from an effect or a journal. Otherwise insert a row into an"
+                    + " outbox table and relay it, or call the command in afterCommit. See docs/database.md."),
+    SCHEDULED_COMMAND(
+            Kind.REPEAT,
+            "is a command that Spring schedules",
+            "every member sends it, so it runs once for each member.",
+            "Add @LeaderOnly. If no run may be skipped or repeated, make it a @ReplicatedTimer with a cron expression instead."),
+    RETRIED_COMMAND(
+            Kind.REPEAT,
+            "is a command without an idempotency key that Spring retries",
+            "after a timeout the command may have run, so the retry runs it twice.",
+            "Add a parameter with @IdempotencyKey. Otherwise retry only on ProposalRejectedException, after which the command has not run."),
+    IGNORED_KEY(
+            Kind.REPEAT,
+            "passes an idempotency key inside a command that has none",
+            "only the key of the outermost command counts, so a retry runs both commands again.",
+            "Give the outer command a parameter with @IdempotencyKey. If it may run twice, pass a literal null as the inner key."),
+    COMMAND_IN_LISTENER(
+            Kind.REPEAT,
+            "calls a command for the event of another command",
+            "every member runs the listener, so the command runs once for each member, or is rejected on the listener's own thread.",
+            "Call it from the first command, or schedule a @ReplicatedTimer or @LeaderEffect there. An @Async listener may also pass an"
+                    + " @IdempotencyKey that it takes from the event."),
+    TRANSACTIONAL_LISTENER(
+            Kind.EVENTS,
+            "waits for a transaction before it handles the event of a command",
+            "such an event has no transaction, so the listener is never called.",
+            "Annotate it with @TransactionalEventListener(fallbackExecution = true), and it runs on every member. If that replaces"
+                    + " @ApplicationModuleListener, also add @Async and @Transactional(propagation = REQUIRES_NEW). For work that must"
+                    + " happen once, such as a mail, schedule a @LeaderEffect in the command instead."),
+    CACHE_WITHOUT_RESYNC(
+            Kind.EVENTS,
+            "updates a cache for the event of a command",
+            "a member can miss events, and nothing listens for Resync, so the cache stays stale.",
+            "Add a method with @EventListener(Resync.class) that clears the cache, or reloads it with a query."),
+    STORED_VIEW(
+            Kind.UNREPLICATED,
+            "stores a view of a field of the state",
+            "neither a snapshot nor a rollback keeps the link between the two, so the view stops following the original.",
+            "Create the view in a method instead of storing it. To keep the present content, store a copy, such as List.copyOf."),
+    UNCOPIED_RESULT(
+            Kind.LOCAL_CHANGE,
+            "is a query that returns an iterator or a function",
+            "such a result cannot be copied, so its caller can read or change the state of one member while commands run.",
+            "Return a list or a record instead."),
     LEAK(
             Kind.LOCAL_CHANGE,
             "hands out 'this'",

@@ -20,6 +20,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One method. */
 final class Code {
@@ -49,6 +50,10 @@ final class Code {
 
     ClassNode owner() {
         return owner;
+    }
+
+    MethodNode node() {
+        return method;
     }
 
     boolean isKotlin() {
@@ -142,20 +147,26 @@ final class Code {
         return sites.stream().filter(Call.class::isInstance).map(Call.class::cast);
     }
 
-    /** Whether {@link Deterministic} suppresses all findings in the method. */
+    /** Whether {@link Deterministic} on the method or its class suppresses all findings in the method. */
     boolean isReviewed() {
-        return reviews().anyMatch(List::isEmpty);
+        return Stream.concat(reviews(method.visibleAnnotations), reviews(owner.visibleAnnotations))
+                .anyMatch(List::isEmpty);
     }
 
     boolean isReviewed(Deterministic.Kind kind) {
-        return reviews()
+        return isReviewed(method.visibleAnnotations, kind) || isReviewed(owner.visibleAnnotations, kind);
+    }
+
+    static boolean isReviewed(@Nullable List<AnnotationNode> annotations, Deterministic.Kind kind) {
+        return reviews(annotations)
                 .anyMatch(kinds ->
                         kinds.isEmpty() || kinds.stream().anyMatch(each -> ((String[]) each)[1].equals(kind.name())));
     }
 
     /** The kinds that each {@link Deterministic} with a reason names. ASM gives an enum constant as its type and its name. */
-    private Stream<List<?>> reviews() {
-        return annotations().stream()
+    private static Stream<List<?>> reviews(@Nullable List<AnnotationNode> annotations) {
+        return Stream.ofNullable(annotations)
+                .flatMap(List::stream)
                 .filter(each -> each.desc.equals(DETERMINISTIC)
                         && !attribute(each, "value", "").toString().isBlank())
                 .map(each -> (List<?>) attribute(each, "ignore", List.of()));

@@ -40,7 +40,7 @@ final class DefaultTexts {
 
     /** Reports the calls whose default texts a stored value may contain. */
     void check(SourceValue stored, Findings findings) {
-        if (reach.isExtended() && !conversions.isEmpty()) {
+        if (!conversions.isEmpty()) {
             new Trace(reach, stored)
                     .originsBy(call -> call.is(KEEPS_TEXT) ? call.arguments() : List.of()).stream()
                             .filter(conversions::containsKey)
@@ -68,7 +68,7 @@ final class DefaultTexts {
     }
 
     /** The declared type of the source's value; {@code void} if it is not known. */
-    private static Type typeOf(Site source) {
+    static Type typeOf(Site source) {
         if (source.instruction().getNext() instanceof TypeInsnNode cast && cast.getOpcode() == Opcodes.CHECKCAST) {
             return Type.getObjectType(cast.desc);
         } else if (source.instruction() instanceof TypeInsnNode created && created.getOpcode() == Opcodes.NEW) {

@@ -29,7 +29,7 @@ record FacadeRule(Reach reach, StateWrites writes, Findings findings) {
                     && !alsoCallsEquals(site.code())
                     && writes.mayBeState(site.operand(0))
                     && writes.mayBeState(site.operand(1))) {
-                findings.advise(Cause.COLLECTION_IDENTITY, site, "==");
+                findings.add(Cause.COLLECTION_IDENTITY, site, "==");
             }
         } else if (site instanceof Call call
                 && call.name().equals("getClass")
@@ -37,7 +37,7 @@ record FacadeRule(Reach reach, StateWrites writes, Findings findings) {
                 && isCollection(call.receiver())
                 && !LoggedValues.isOnlyLogged(reach, call)
                 && writes.mayBeState(call.receiver())) {
-            findings.advise(Cause.COLLECTION_CLASS, site, "getClass()");
+            findings.add(Cause.COLLECTION_CLASS, site, "getClass()");
         }
     }
 

@@ -5,21 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Code that could make members differ. */
+/** Code that could give a wrong result. It fails the start by default. */
 @NullMarked
-public record Finding(Place place, Problem problem, Grade grade) {
-
-    /** At which levels of the check a finding fails the start, the most severe first. */
-    public enum Grade {
-        /** A well-known mistake in the bean's own packages or values. It fails with {@code fail} and {@code strict}. */
-        DIRECT,
-        /** It fails only with {@code strict}. */
-        INDIRECT,
-        /** It never fails, because a release has started such code with {@code strict}. Every new or wider check has this grade. */
-        ADVICE,
-        /** Advice in place of a direct finding. Like that finding, it is logged, but not shown in the status. */
-        DIRECT_ADVICE
-    }
+public record Finding(Place place, Problem problem) {
 
     /** Whether a start lists a finding before those of all kinds. */
     public enum Precedence {
@@ -75,20 +63,13 @@ public record Finding(Place place, Problem problem, Grade grade) {
     }
 
     /**
-     * What the finding is about. A start reports each subject once, however many beans run the code. It is a line and a cause, and for an
-     * atomic command also the pair of commands, because each outer command needs its own change.
+     * What the finding is about. A start reports each subject once, however many beans run the code. It is a line and a cause, and for a
+     * nested command also the pair of commands, because each outer command needs its own change.
      */
     public List<String> subject() {
-        String pair = problem.kind == Deterministic.Kind.ATOMIC ? problem.detail : "";
+        boolean nested = problem.kind == Deterministic.Kind.ATOMIC || problem.kind == Deterministic.Kind.REPEAT;
+        String pair = nested ? problem.detail : "";
         return List.of(place.line, place.method, problem.remedy, pair);
-    }
-
-    public boolean isDirect() {
-        return grade == Grade.DIRECT;
-    }
-
-    Finding asAdvice() {
-        return new Finding(place, problem, Grade.ADVICE);
     }
 
     /** The place and the problem. */

@@ -1,6 +1,7 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.annotation.Deterministic;
+import io.raftify.asm.Type;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,6 +21,7 @@ final class Findings {
     private final OwnCode own;
     private final IdleTasks idleTasks;
     private final List<Finding> found;
+    private final boolean onlyCommon;
     private final Map<Deterministic.Kind, List<Site>> sites = new EnumMap<>(Deterministic.Kind.class);
 
     private final Map<Deterministic.Kind, Function<Site, Optional<Signature>>> commands =
@@ -27,58 +29,60 @@ final class Findings {
 
     /** @param found receives the findings */
     Findings(Reach reach, List<Finding> found) {
+        this(reach, found, false);
+    }
+
+    private Findings(Reach reach, List<Finding> found, boolean onlyCommon) {
         this.reach = reach;
         this.own = new OwnCode(reach);
         this.idleTasks = new IdleTasks(reach);
         this.found = found;
+        this.onlyCommon = onlyCommon;
+    }
+
+    /** An initializer rarely decides what a command does, so only the common mistakes count there. */
+    static Findings ofInitializers(Reach reach, List<Finding> found) {
+        return new Findings(reach, found, true);
     }
 
     OwnCode own() {
         return own;
     }
 
-    /** Adds a finding that does not fail a start with {@code check=fail}. */
     void add(Cause cause, Site site, String detail) {
         add(cause, site, detail, false);
     }
 
-    void add(Cause cause, Site site, String detail, boolean basic) {
-        Finding.Place place = placeOf(site, cause.kind());
+    /** @param common whether it is a well-known mistake in {@link OwnCode} */
+    void add(Cause cause, Site site, String detail, boolean common) {
+        Finding.Place place = common || !onlyCommon ? placeOf(site, cause.kind()) : null;
         if (place != null) {
-            sites.computeIfAbsent(cause.kind(), none -> new ArrayList<>()).add(site);
-            found.add(new Finding(place, SpecialCall.problem(cause, site, detail), gradeOf(cause, basic)));
+            add(site, new Finding(place, SpecialCall.problem(cause, site, detail)));
         }
     }
 
-    private static Finding.Grade gradeOf(Cause cause, boolean basic) {
-        if (cause == Cause.BUILD_SETTING) {
-            return basic ? Finding.Grade.DIRECT_ADVICE : Finding.Grade.ADVICE;
-        }
-        return basic ? Finding.Grade.DIRECT : Finding.Grade.INDIRECT;
-    }
-
-    /** Adds a finding that fails no start, and does not change how the command is applied. */
-    void advise(Cause cause, Site site, String detail) {
-        Finding.Place place = placeOf(site, cause.kind());
-        if (place != null) {
-            found.add(new Finding(place, cause.problem(detail), Finding.Grade.ADVICE));
+    /** Adds a finding about one of the commands that run the instruction. The caller has checked the methods on the way. */
+    void add(Cause cause, Site site, Signature command, String detail) {
+        if (!Reviews.cover(command.owner(), cause.kind())) {
+            add(site, new Finding(placeOf(site, command), cause.problem(detail)));
         }
     }
 
-    /** Gives advice about one of the commands that run the instruction. The caller has checked for {@code @Deterministic}. */
-    void advise(Cause cause, Site site, Signature command, String detail) {
-        found.add(new Finding(placeOf(site, command), cause.problem(detail), Finding.Grade.ADVICE));
-    }
-
-    /** Gives advice if a command runs the call, and only {@code @Deterministic} on the constructor of a value hides that. */
-    void adviseIfCreatedByCommand(Cause cause, Call call, String detail) {
+    /** Adds a finding if a command runs the call, and only {@code @Deterministic} for the constructor of a value hides that. */
+    void addIfCreatedByCommand(Cause cause, Call call, String detail) {
         Signature command = commandTo(call, cause.kind()).orElse(null);
         if (command != null && !neverRuns(call)) {
             Finding.Problem problem = cause.problem(detail)
                     .withHint(
-                            "@Deterministic on a constructor does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
-            found.add(new Finding(placeOf(call, command), problem, Finding.Grade.ADVICE));
+                            "@Deterministic on a constructor, its class or a field does not cover a command that creates the object. If that is harmless, mark the method that creates it.");
+            add(call, new Finding(placeOf(call, command), problem));
         }
+    }
+
+    private void add(Site site, Finding finding) {
+        sites.computeIfAbsent(finding.problem().kind(), none -> new ArrayList<>())
+                .add(site);
+        found.add(finding);
     }
 
     private boolean neverRuns(Site site) {
@@ -86,9 +90,10 @@ final class Findings {
     }
 
     private Optional<Signature> commandTo(Site site, Deterministic.Kind kind) {
-        Predicate<Code> suppresses = code -> code.isReviewed(kind)
+        Predicate<Code> suppresses = code -> reach.isReviewed(code, kind)
                 && !(code.name().equals("<init>") && reach.state().isOfABeanOrValue(code));
-        return commands.computeIfAbsent(kind, unused -> reach.entriesTo(Signature::virtual, suppresses))
+        Predicate<Signature> isCommand = entry -> entry.virtual() && !Reviews.cover(entry.owner(), kind);
+        return commands.computeIfAbsent(kind, unused -> reach.entriesTo(isCommand, suppresses))
                 .apply(site);
     }
 
@@ -116,6 +121,18 @@ final class Findings {
                 site.place(),
                 method.describe(ofBean || site.place().startsWith(method.className() + ".")),
                 isEntry ? null : name);
+    }
+
+    /** The place of an instruction that runs outside the commands. The finding is listed under the replicated bean. */
+    static Finding.Place placeOf(Class<?> bean, Site site, Signature entry) {
+        Code method = site.code();
+        boolean isEntry = method.signature().equals(entry.name() + entry.descriptor())
+                && method.owner().name.equals(Type.getInternalName(entry.owner()));
+        return new Finding.Place(
+                bean,
+                site.place(),
+                method.describe(false),
+                isEntry ? null : entry.owner().getSimpleName() + "." + entry.name() + Code.parameters(entry.descriptor()));
     }
 
     /** The instructions with a finding so far. */

@@ -137,29 +137,31 @@ final class InputRule {
         if (signature == null || cause == null || isHarmless(cause, call)) {
             return;
         }
-        boolean basic = keysOf(signature).anyMatch(cause::has)
+        boolean common = keysOf(signature).anyMatch(cause::has)
                 && (!call.is(OF_SOURCE) || fieldsBehind(call.arguments().get(0)).anyMatch(reach.state()::isOfABean))
                 && own.contains(call);
         if (!printsToConsole(call)) {
-            report(cause, call, call.describe(), basic);
+            report(cause, call, call.describe(), common);
         }
         if (EXTERNAL.contains(cause)) {
             external.add(call);
         }
     }
 
-    private void report(Cause cause, Site site, String detail, boolean basic) {
+    private void report(Cause cause, Site site, String detail, boolean common) {
         if (SETTINGS.contains(cause) && settingValues.isDeployable(site)) {
-            findings.add(Cause.BUILD_SETTING, site, detail, basic);
-        } else if (INITIAL_VALUES.contains(cause) && site instanceof Call call) {
+            // The value is a part of the build.
+            return;
+        }
+        if (INITIAL_VALUES.contains(cause) && site instanceof Call call) {
             if (reach.entryTo(call, cause.kind()) == null
                     || OverwrittenValues.isOverwritten(reach, call, cause.kind())) {
-                findings.adviseIfCreatedByCommand(cause, call, detail);
+                findings.addIfCreatedByCommand(cause, call, detail);
             } else {
-                findings.add(cause, call, detail, basic);
+                findings.add(cause, call, detail, common);
             }
         } else {
-            findings.add(cause, site, detail, basic);
+            findings.add(cause, site, detail, common);
         }
     }
 
@@ -185,16 +187,11 @@ final class InputRule {
                         call.passedAs(KOTLIN_RANDOM::equals))
                 .flatMap(generator ->
                         new Trace(reach, generator).origins(lazy -> lazy.owner().equals("kotlin/Lazy")).stream())
-                .filter(origin -> reach.isExtended() || isKotlinsDefaultGenerator(origin))
                 .anyMatch(origin -> origin.opcode() == Opcodes.GETSTATIC
                         || Stream.ofNullable(reach.field(origin)).anyMatch(reach::isLongLived));
         if (outlivesTheCommand && !LoggedValues.isOnlyLogged(reach, call)) {
             report(Cause.KOTLIN_RANDOM, call, call.describe(), own.contains(call));
         }
-    }
-
-    private static boolean isKotlinsDefaultGenerator(Site origin) {
-        return origin.instruction() instanceof FieldInsnNode field && field.owner.equals(KOTLIN_RANDOM);
     }
 
     /** The constructor of an entity may have run before any command. */
@@ -211,8 +208,6 @@ final class InputRule {
     /** The caller's value, such as its user or tenant, does not reach the thread that applies the command. */
     private void checkThreadLocal(Call call) {
         threadLocalsOf(call, "get")
-                .filter(field -> reach.isExtended()
-                        || reach.fields(reach.sources(call.receiver())).anyMatch(field::equals))
                 .filter(field -> !LoggedValues.isOnlyLogged(reach, call))
                 .filter(field -> reach.assignedValues(field)
                         .anyMatch(value -> value.instruction() instanceof TypeInsnNode created
@@ -401,18 +396,20 @@ final class InputRule {
         for (Site creation : origins) {
             String table = HashOrder.madeBy(creation).findFirst().orElse(null);
             if (table != null) {
-                if (hidesOrder(call)) {
+                if (hidesOrder(call)
+                        || reach.fields(origins.stream())
+                                .anyMatch(each -> reach.state().isReviewed(each, Cause.ORDER.kind()))) {
                     return;
                 }
                 String field = reach.fields(origins.stream())
                         .map(each -> "'" + each.getName() + "', ")
                         .findFirst()
                         .orElse("");
-                boolean basic = own.contains(call)
+                boolean common = own.contains(call)
                         && (nearby.contains(creation)
                                 || own.contains(creation)
                                 || reach.state().isOfABeanOrValue(creation.code()));
-                findings.add(Cause.ORDER, call, field + table + ", by " + call.describe(), basic);
+                findings.add(Cause.ORDER, call, field + table + ", by " + call.describe(), common);
                 return;
             }
         }
@@ -424,7 +421,7 @@ final class InputRule {
 
     /** The values from which an instruction takes its order. A lambda's result counts, as in {@code computeIfAbsent}. */
     private List<SourceValue> orderOf(Call call) {
-        return reach.isExtended() && call.isLater() && own.contains(call)
+        return call.isLater() && own.contains(call)
                 ? reach.targets(call).stream().flatMap(Code::results).toList()
                 : HashOrder.handedOn(call);
     }
@@ -452,9 +449,9 @@ final class InputRule {
                         && (reach.applicationCode().contains(field.getType())
                                 || field.getType().getClassLoader() == null));
         if (settings.isProperty(field)) {
-            boolean basic =
+            boolean common =
                     field.isAnnotationPresent(Value.class) && reach.state().isOfABean(field) && own.contains(read);
-            report(Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", basic);
+            report(Cause.PROPERTY, read, "the property in the field '" + field.getName() + "'", common);
         } else if (copier.isPresent()) {
             report(
                     Cause.COPIED_SETTING,

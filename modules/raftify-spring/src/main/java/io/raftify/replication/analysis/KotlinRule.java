@@ -100,7 +100,7 @@ record KotlinRule(Program program, Report report) {
                             + site.place() + "), but callers evaluate it on the bean's proxy, where the property is"
                             + " always null or zero.",
                     "Make the parameter nullable with the default null, and read the property in the function's body.");
-        } else {
+        } else if (!function.isReviewed(Cause.DEFAULT_ARGUMENT.kind())) {
             report.add(Cause.DEFAULT_ARGUMENT, site, read.name);
         }
     }

@@ -44,6 +44,8 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
     private static final Pattern PART = Pattern.compile(
             "(java/util/(?!stream/)\\S+|io/raftify/replication/StoredMap) (?!toArray|toString|clone|hashCode|<init>)");
 
+    private static final Pattern KEEPS =
+            Pattern.compile("(java/util|org/springframework/util|com/google/common/collect)/(?!stream/)\\S+ (add|offer|push|put|set)");
     /** They ask an object who it is, or look at it for the duration of the call. */
     private static final Pattern LOOK = Pattern.compile("\\S+ (equals|requireNonNull|notNull)");
 
@@ -53,11 +55,9 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
             Mark mark = target != null ? classes.mark(target) : null;
             if (target != null && mark != null) {
                 report.entriesTo(call).forEach(entry -> pastProxy(entry, call, target, mark));
-            } else if (program.isCallbackOfOtherPackage(call)
-                    && call.arguments().stream().anyMatch(program::isSelf)) {
-                report.advise(Cause.LEAK, call, "to a lambda");
             } else if (!call.isLater()) {
                 handedOut(call, target);
+                keptInCollection(call);
                 boolean setter = call.is(SETTER)
                         && !classes.isOwn(call.owner())
                         && !call.owner().startsWith("java/");
@@ -74,10 +74,14 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
             assigned(site, field);
         } else if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
             changed(site, site.operand(2), true, "an element");
-        } else if (field != null && isStateOrIndex(field)) {
+        } else if (field != null && isStateOrIndex(field) && !isReviewed(field, Cause.LOCAL_READ)) {
             Cause cause = isAccessor(site.code(), "get", field.name) ? Cause.LOCAL_PROPERTY : Cause.LOCAL_READ;
             report.find(Set.of(Kind.PLAIN), cause, site, field.name);
         }
+    }
+
+    private static boolean isReviewed(FieldNode field, Cause cause) {
+        return Code.isReviewed(field.visibleAnnotations, cause.kind());
     }
 
     static boolean isStateOrIndex(FieldNode field) {
@@ -123,6 +127,26 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
         }
     }
 
+    /** Whoever takes the bean from that collection can call its commands. A type without commands and queries does not let it. */
+    private void keptInCollection(Call call) {
+        if (!call.is(KEEPS)) {
+            return;
+        }
+        boolean callable = call.passed().stream()
+                .filter(program::isSelf)
+                .flatMap(program::sources)
+                .map(source -> DefaultTexts.typeOf(source).getInternalName())
+                .anyMatch(type -> classes.hasMarks(type) || type.equals("java/lang/Object"));
+        if (callable && isInAField(call.receiver())) {
+            report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to a collection, by " + call.describe());
+        }
+    }
+
+    private boolean isInAField(SourceValue collection) {
+        return program.origins(collection, this::wholes).stream()
+                .anyMatch(origin -> origin.instruction() instanceof FieldInsnNode);
+    }
+
     // State.
 
     private void assigned(Site site, @Nullable FieldNode field) {
@@ -152,7 +176,7 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
                                 field,
                                 " changes what the field '" + field.name + "' holds, which is @ReplicatedState, by "
                                         + how);
-                    } else if (classes.isOwn(site.code())) {
+                    } else if (classes.isOwn(site.code()) && !isReviewed(field, Cause.LOCAL_CHANGE)) {
                         report.find(Set.of(Kind.PLAIN), Cause.LOCAL_CHANGE, site, field.name + ", by " + how);
                     }
                 });

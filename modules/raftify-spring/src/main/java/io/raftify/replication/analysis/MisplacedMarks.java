@@ -15,11 +15,11 @@ record MisplacedMarks(Reach reach, Findings findings) {
         if (field == null) {
             return;
         }
-        if (field.isAnnotationPresent(ReplicatedState.class) && isOfHelper(field)) {
-            findings.advise(Cause.STATE_OF_HELPER, site, WriteRule.nameOf(field));
+        if (field.isAnnotationPresent(ReplicatedState.class) && isOfHelper(field) && !isOfRefusedBean(field)) {
+            findings.add(Cause.STATE_OF_HELPER, site, WriteRule.nameOf(field));
         }
         if (field.isAnnotationPresent(Derived.class) && isOfHelper(field) && !mayBeState(field.getDeclaringClass())) {
-            findings.advise(Cause.DERIVED_OF_HELPER, site, WriteRule.nameOf(field));
+            findings.add(Cause.DERIVED_OF_HELPER, site, WriteRule.nameOf(field));
         }
     }
 
@@ -29,6 +29,14 @@ record MisplacedMarks(Reach reach, Findings findings) {
         List<Application.Bean> beans = reach.application().replicatedBeans();
         return reach.objects().ownersOf(field).stream()
                 .anyMatch(owner -> beans.stream().noneMatch(bean -> bean.target() == owner));
+    }
+
+    /** Its own refusal says what to do. */
+    private boolean isOfRefusedBean(Field field) {
+        Application application = reach.application();
+        return application.beanClasses().stream()
+                .filter(field.getDeclaringClass()::isAssignableFrom)
+                .anyMatch(bean -> !application.replicatedTypes().contains(bean));
     }
 
     /** A streamed state can hold objects of any class. */

@@ -26,7 +26,7 @@ import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
 /**
- * Gives advice if a command calls another one, and the outcome would not be what the inner one declares. Only the outermost command is
+ * Finds a command that calls another one, where the outcome would not be what the inner one declares. Only the outermost command is
  * rolled back, and then as a whole.
  */
 @NullMarked
@@ -37,7 +37,7 @@ final class NestedAtomicRule {
             List.of(Cause.CAUGHT_AFTER_WRITE, Cause.CAUGHT_ON_THIS, Cause.NESTED_ATOMIC, Cause.NESTED_KEEPING);
 
     /** @param reason what the inner command can do, with its lines */
-    private record Advice(Cause cause, Site call, String reason) {}
+    private record Mistake(Cause cause, Site call, String reason) {}
 
     private final Reach reach;
     private final Summaries summaries;
@@ -70,22 +70,22 @@ final class NestedAtomicRule {
 
     /** Adds at most one finding for each command that the outer one calls. */
     void check(Command outer, Findings findings) {
-        Map<Command, Advice> found = new LinkedHashMap<>();
-        BinaryOperator<Advice> first =
+        Map<Command, Mistake> found = new LinkedHashMap<>();
+        BinaryOperator<Mistake> first =
                 BinaryOperator.minBy(Comparator.comparing(each -> PRECEDENCE.indexOf(each.cause())));
         for (Step step : paths.from(outer.entry(), each -> endsSearch(each, outer))) {
             for (Command inner : commandsAt(step)) {
                 if (step.from() != null && !isReviewed(inner)) {
-                    adviceFor(outer, inner, step.from(), step.caught())
-                            .ifPresent(advice -> found.merge(inner, advice, first));
+                    mistakeIn(outer, inner, step.from(), step.caught())
+                            .ifPresent(mistake -> found.merge(inner, mistake, first));
                 }
             }
         }
-        found.forEach((inner, advice) -> findings.advise(
-                advice.cause(),
-                advice.call(),
+        found.forEach((inner, mistake) -> findings.add(
+                mistake.cause(),
+                mistake.call(),
                 outer.entry(),
-                inner.describe() + " inside " + outer.describe() + "; " + advice.reason()));
+                inner.describe() + " inside " + outer.describe() + "; " + mistake.reason()));
     }
 
     /** Says how format level 5 changes the outcome of a command through the commands that it calls, with one clause for each cause. */
@@ -154,16 +154,16 @@ final class NestedAtomicRule {
                 .anyMatch(body -> reach.code(body).isReviewed(Deterministic.Kind.ATOMIC));
     }
 
-    private Optional<Advice> adviceFor(Command outer, Command inner, Site call, Set<Class<?>> caught) {
+    private Optional<Mistake> mistakeIn(Command outer, Command inner, Site call, Set<Class<?>> caught) {
         Summary summary = summaryOf(inner);
         Optional<String> half = summary.failureAfterWrite().map(Lines::describe);
         if (half.isPresent() && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, caught))) {
-            return half.map(reason -> new Advice(Cause.CAUGHT_AFTER_WRITE, call, reason));
+            return half.map(reason -> new Mistake(Cause.CAUGHT_AFTER_WRITE, call, reason));
         }
         Optional<Lines> accident = summary.find(ending ->
                 ending.written() == Written.STATE && ending.failure() != null && isTaken(ending.failure(), caught));
         if (accident.isPresent() && isOnThis(call, inner)) {
-            return accident.map(lines -> new Advice(
+            return accident.map(lines -> new Mistake(
                     Cause.CAUGHT_ON_THIS,
                     call,
                     "it can write at " + Lines.placeOf(lines.write()) + " and then throw at "
@@ -174,9 +174,9 @@ final class NestedAtomicRule {
             return Optional.empty();
         }
         return outerKeeps
-                ? half.map(reason -> new Advice(Cause.NESTED_ATOMIC, call, reason))
+                ? half.map(reason -> new Mistake(Cause.NESTED_ATOMIC, call, reason))
                 : summary.write()
-                        .map(lines -> new Advice(
+                        .map(lines -> new Mistake(
                                 Cause.NESTED_KEEPING, call, "it can write at " + Lines.placeOf(lines.write())));
     }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The methods in the beans' own packages and values that commands call by their class. With {@code check=fail}, only a finding in these
- * fails the start. Code behind an interface or in another package is left out, so that applications which had it keep starting.
+ * The methods in the beans' own packages and values that the entry points call by their class. Code behind an interface or in another
+ * package is left out. In an initializer, only a mistake in these methods is a finding.
  */
 @NullMarked
 final class OwnCode {
@@ -29,9 +29,7 @@ final class OwnCode {
     private final Reach reach;
 
     /** Most starts have no finding, and never ask. */
-    private final SingletonSupplier<Set<Code>> methods = SingletonSupplier.of(() -> find(true));
-
-    private final SingletonSupplier<Set<Code>> withMarkedState = SingletonSupplier.of(() -> find(false));
+    private final SingletonSupplier<Set<Code>> methods = SingletonSupplier.of(this::find);
 
     OwnCode(Reach reach) {
         this.reach = reach;
@@ -39,11 +37,6 @@ final class OwnCode {
 
     boolean contains(Site site) {
         return methods.obtain().contains(site.code());
-    }
-
-    /** As {@link #contains}, without the beans that serialize themselves. Their snapshots may include any field. */
-    boolean isOfBeanWithMarkedState(Site site) {
-        return withMarkedState.obtain().contains(site.code());
     }
 
     /** Where the order of a value comes from within a bean's packages. Unlike a {@link Trace}, it also follows the calls of the bean's constructors. */
@@ -56,10 +49,9 @@ final class OwnCode {
                 .toList();
     }
 
-    private Set<Code> find(boolean includesStreamed) {
+    private Set<Code> find() {
         Map<Class<?>, List<Signature>> byBean =
                 reach.entries().stream().collect(Collectors.groupingBy(reach.state()::beanOf));
-        byBean.keySet().removeIf(bean -> !includesStreamed && reach.state().isStreamed(bean));
         Set<Code> found = new HashSet<>();
         byBean.forEach((bean, entries) -> {
             Set<String> packages =

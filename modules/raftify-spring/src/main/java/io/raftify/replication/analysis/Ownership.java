@@ -74,7 +74,6 @@ final class Ownership {
     private final List<Step> libraryCalls = new ArrayList<>();
     private boolean lost;
     private boolean captured;
-    private boolean indirect;
 
     /** @param isRoot the fields at which to stop, besides static ones */
     Ownership(Reach reach, SourceValue object, Predicate<Field> isRoot) {
@@ -144,11 +143,6 @@ final class Ownership {
         return captured;
     }
 
-    /** Whether the trace passed a lambda's parameter, the lookup of a bean, a stream or a new container, and not only fields and elements. */
-    boolean isIndirect() {
-        return indirect;
-    }
-
     private void follow(Step step) {
         Site site = step.site();
         Field field = reach.field(site);
@@ -203,7 +197,6 @@ final class Ownership {
 
     /** A container passes its elements to a lambda, also through a comparator. */
     private void followParameterOf(Call lambda, Step step) {
-        indirect = true;
         lambda.code()
                 .calls()
                 .filter(user -> user.passed().stream().anyMatch(value -> value.insns.contains(lambda.instruction())))
@@ -226,24 +219,18 @@ final class Ownership {
         }
         SourceValue first = call.arguments().get(0);
         List<String> path = step.path();
-        indirect |= !path.isEmpty()
-                && !call.is(SAME)
-                && !call.is(GETS_ELEMENT)
-                && reach.bodies(call).isEmpty();
         if (call.is(SAME)) {
             trace.add(first, path, step.calls());
         } else if (call.is(GETS_ELEMENT) && !call.owner().startsWith("java/util/function/")) {
-            indirect |= call.owner().startsWith("org/springframework/");
             trace.add(first, within(ELEMENT, path), step.calls());
         } else if (trace.staysInMethod() && call.is(GETS_PART)) {
             trace.add(first, within(ELEMENT, path), step.calls());
-        } else if (isFollowedCast(call)) {
-            indirect = true;
+        } else if (call.is(CASTS)) {
             trace.add(call.passed().get(0), path, step.calls());
         } else if (path.isEmpty()) {
             return;
         } else if (call.is(COPIES)
-                || (call.is(MAPS) && callsPassedTo(call).anyMatch(this::isFollowedCast))
+                || (call.is(MAPS) && callsPassedTo(call).anyMatch(passed -> passed.is(CASTS)))
                 || callsPassedTo(call)
                         .anyMatch(collector ->
                                 collector.is(COLLECTS) && call.name().equals("collect"))) {
@@ -388,10 +375,6 @@ final class Ownership {
                                 && !(isNew && user.is(ADDS)));
     }
 
-    private boolean isFollowedCast(Call call) {
-        return reach.isExtended() && call.is(CASTS);
-    }
-
     private Stream<Call> callsPassedTo(Call call) {
         return call.passed().stream()
                 .flatMap(reach::sources)
@@ -405,7 +388,6 @@ final class Ownership {
         if (path.isEmpty()) {
             return;
         }
-        indirect = true;
         addContainer(created);
         created.site().callsOnResult().forEach(call -> {
             if (call.is(ADDS) && !call.passed().isEmpty()) {

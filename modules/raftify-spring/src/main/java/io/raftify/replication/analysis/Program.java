@@ -40,7 +40,7 @@ final class Program {
     /** Far more than any bean has; a bound all the same, since this happens while the application starts. */
     private static final int MOST_METHODS = 5_000;
 
-    private static final String MARKED =
+    static final String MARKED =
             Type.getDescriptor(ReplicatedCommand.class) + "|" + Type.getDescriptor(ReplicatedQuery.class);
 
     /** These methods of the JDK use a lambda for one computation. */
@@ -109,12 +109,17 @@ final class Program {
     }
 
     /** Whether a constructor of another package creates this lambda, and may keep it. Nothing is known of when it runs. */
-    boolean isCallbackOfOtherPackage(Call call) {
+    private boolean isCallbackOfOtherPackage(Call call) {
         return call.isLater()
                 && !call.owner().equals("java/lang/invoke/StringConcatFactory")
                 && call.code().name().equals("<init>")
                 && !classes.isInOwnPackage(call.code().owner().name)
-                && !call.code().acceptsAllUses(call.instruction()::equals, (user, operand) -> runsLambda(user));
+                && !runsAtOnce(call);
+    }
+
+    /** Whether the method that creates the lambda only passes it to the JDK, which runs it there. */
+    static boolean runsAtOnce(Call lambda) {
+        return lambda.code().acceptsAllUses(lambda.instruction()::equals, (user, operand) -> runsLambda(user));
     }
 
     private static boolean runsLambda(Site user) {

@@ -41,7 +41,6 @@ import org.springframework.util.function.SingletonSupplier;
 final class Reach {
 
     private final Collaborators source;
-    private final boolean extended;
 
     private final HeldObjects objects;
     private final CallGraph graph;
@@ -54,6 +53,8 @@ final class Reach {
     private final Map<Field, List<Site>> assignments = new HashMap<>();
     private final Map<ClassNode, Class<?>> owners = new HashMap<>();
 
+    /** All nodes that run, each with its caller. */
+    private final Map<Node, Node> all;
     /** The nodes that run without passing a {@code @Deterministic} method that suppresses all findings. */
     private final Set<Node> unreviewed;
 
@@ -62,18 +63,14 @@ final class Reach {
 
     /** Takes a completed graph. */
     Reach(Collaborators source, HeldObjects objects, Collection<Signature> entries) {
-        this(source, objects, entries, true);
-    }
-
-    private Reach(Collaborators source, HeldObjects objects, Collection<Signature> entries, boolean extended) {
-        this.extended = extended;
         this.source = source;
 
         this.entries = entries;
         this.objects = objects;
         this.graph = objects.graph();
         this.unreviewed = reachedWithout(Code::isReviewed).keySet();
-        for (Node node : reachedWithout(none -> false).keySet()) {
+        this.all = reachedWithout(none -> false);
+        for (Node node : all.keySet()) {
             successors(node).forEach(next -> predecessors.add(next, node));
             for (Site site : sitesOf(node)) {
                 if (nodes.putIfAbsent(site.instruction(), node) == null) {
@@ -87,17 +84,9 @@ final class Reach {
                 .forEach(site -> fields(Stream.of(site)).forEach(field -> writes.add(field, site)));
     }
 
-    /**
-     * Whether the rules may find more than they did when {@code check=strict} was released. A new or wider rule must ask this, so that
-     * its findings are {@linkplain Finding.Grade#ADVICE advice}.
-     */
-    boolean isExtended() {
-        return extended;
-    }
-
-    /** The same code, for the rules whose findings may fail a start. */
-    Reach withoutExtensions() {
-        return new Reach(source, objects, entries, false);
+    /** Whether the method, its class, or a replicated field that has its class suppresses that kind of finding. */
+    boolean isReviewed(Code method, Deterministic.Kind kind) {
+        return method.isReviewed(kind) || state().isReviewed(method.owner().name, kind);
     }
 
     private Map<Node, Node> reachedWithout(Predicate<Code> skipped) {
@@ -211,6 +200,10 @@ final class Reach {
         return sites().filter(Call.class::isInstance).map(Call.class::cast);
     }
 
+    boolean runs(Code method) {
+        return !method.sites().isEmpty() && !isOutside(method.sites().get(0));
+    }
+
     /** Whether the instruction ran earlier, such as in a constructor of a bean. */
     boolean isOutside(Site site) {
         return !nodes.containsKey(site.instruction());
@@ -218,9 +211,19 @@ final class Reach {
 
     /** The nearest entry point. Null if only methods that suppress this kind of finding lead there. */
     @Nullable Signature entryTo(Site site, Deterministic.Kind kind) {
-        Map<Node, Node> callerOf =
-                reported.computeIfAbsent(kind, unused -> reachedWithout(code -> code.isReviewed(kind)));
+        Map<Node, Node> callerOf = reported.computeIfAbsent(
+                kind,
+                unused -> reachedFrom(
+                        entries.stream()
+                                .filter(entry -> !Reviews.cover(entry.owner(), kind))
+                                .toList(),
+                        code -> isReviewed(code, kind)));
         return rootOf(site, callerOf);
+    }
+
+    /** The replicated bean of the nearest entry point, whatever its methods suppress. */
+    Class<?> beanThatRuns(Site site) {
+        return state().beanOf(Objects.requireNonNull(rootOf(site, all)));
     }
 
     private @Nullable Signature rootOf(Site site, Map<Node, Node> callerOf) {
@@ -280,9 +283,9 @@ final class Reach {
         return assignments(field).stream().flatMap(assignment -> sources(assignment.operand(0)));
     }
 
-    /** The values that the field's own class assigns to it, and if {@link #isExtended}, those that any reachable code assigns. */
+    /** The values that the field's own class or any reachable code assigns to it. */
     Stream<SourceValue> possibleValues(Field field) {
-        return Stream.concat(assignments(field).stream(), extended ? writes(field).stream() : Stream.empty())
+        return Stream.concat(assignments(field).stream(), writes(field).stream())
                 .map(assignment -> assignment.operand(0));
     }
 

@@ -42,20 +42,11 @@ final class Report {
 
     /** Adds a finding that holds whoever calls the method. */
     void add(Cause cause, Site site, String detail) {
-        findings.add(finding(cause, site, detail));
-    }
-
-    /** Adds a finding that never fails the start. */
-    void advise(Cause cause, Site site, String detail) {
-        if (entriesTo(site).anyMatch(entry -> entry.reachesUnreviewed(site.code(), cause.kind()))) {
-            findings.add(finding(cause, site, detail).asAdvice());
-        }
-    }
-
-    private Finding finding(Cause cause, Site site, String detail) {
         BeanClasses classes = program.classes();
-        Finding.Place place = new Finding.Place(classes.bean(), site.place(), classes.describe(site.code()), null);
-        return new Finding(place, cause.problem(detail), Finding.Grade.DIRECT);
+        if (!site.code().isReviewed(cause.kind()) && !Reviews.cover(classes.bean(), cause.kind())) {
+            Finding.Place place = new Finding.Place(classes.bean(), site.place(), classes.describe(site.code()), null);
+            findings.add(new Finding(place, cause.problem(detail)));
+        }
     }
 
     /** @param what the method does there, by itself or through others */

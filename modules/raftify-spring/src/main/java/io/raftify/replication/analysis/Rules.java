@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the rules over the code of commands and queries, and grades their findings. */
+/** Runs the rules over the code of commands and queries. */
 @NullMarked
 final class Rules {
 
     private final Reach commands;
-    private final Settings settings;
     private final List<Finding> found = new ArrayList<>();
     private final Findings inCommands;
     private final InputRule inputs;
@@ -19,7 +18,6 @@ final class Rules {
 
     Rules(Reach commands, Settings settings) {
         this.commands = commands;
-        this.settings = settings;
         this.inCommands = new Findings(commands, found);
         this.inputs = new InputRule(commands, settings, inCommands);
         this.derived = new DerivedRule(commands, inCommands);
@@ -46,7 +44,7 @@ final class Rules {
         HarmlessWrites harmless = new HarmlessWrites(commands, queries);
         commands.sites().forEach(site -> writes.checkInCommand(site, texts, harmless));
         commands.calls().forEach(new SinkRule(commands, inCommands)::check);
-        return needsGrading() ? gradedBy(withoutExtensions().checkCommands(queries)) : List.copyOf(found);
+        return List.copyOf(found);
     }
 
     /** Runs the rules that also concern queries, and returns their findings. */
@@ -64,39 +62,6 @@ final class Rules {
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));
         commands.sites().forEach(site -> derived.check(commands, site, inCommands));
         queries.sites().forEach(site -> derived.check(queries, site, inQueries));
-        return needsGrading()
-                ? gradedBy(withoutExtensions().checkWith(queries.withoutExtensions()))
-                : List.copyOf(found);
-    }
-
-    private boolean needsGrading() {
-        return commands.isExtended() && found.stream().anyMatch(Rules::isIndirect);
-    }
-
-    private static boolean isIndirect(Finding finding) {
-        return finding.grade() == Finding.Grade.INDIRECT;
-    }
-
-    private Rules withoutExtensions() {
-        return new Rules(commands.withoutExtensions(), settings);
-    }
-
-    /** An indirect finding is advice, unless the rules also make it without their {@linkplain Reach#isExtended extensions}. */
-    private List<Finding> gradedBy(List<Finding> established) {
-        Set<Mistake> known = new HashSet<>(established.stream()
-                .filter(each -> each.isDirect() || isIndirect(each))
-                .map(Mistake::of)
-                .toList());
-        return found.stream()
-                .map(each -> !isIndirect(each) || known.contains(Mistake.of(each)) ? each : each.asAdvice())
-                .toList();
-    }
-
-    /** A finding without its detail, which depends on how far a value was traced. */
-    private record Mistake(Finding.Place place, String why) {
-
-        static Mistake of(Finding finding) {
-            return new Mistake(finding.place(), finding.problem().why());
-        }
+        return List.copyOf(found);
     }
 }

@@ -2,6 +2,7 @@ package io.raftify.replication.analysis;
 
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A setting that commands read.
@@ -11,6 +12,7 @@ import java.util.function.Function;
  * @param owners the objects that have its field; empty for a setting that commands look up
  * @param held the objects that its field had in those owners at the start
  * @param reader gives the current text, for those objects or for others that have replaced them
+ * @param place where a command reads it; null if {@code @Deterministic} suppresses the findings about every such place
  */
 public record Setting(
         String name,
@@ -18,7 +20,8 @@ public record Setting(
         Source source,
         List<Object> owners,
         List<Object> held,
-        Function<List<Object>, String> reader) {
+        Function<List<Object>, String> reader,
+        Finding.@Nullable Place place) {
 
     /** Where commands find the value. */
     public enum Source {
@@ -35,6 +38,10 @@ public record Setting(
 
         /** The field holds another proxy that finds its target at each call, such as that of a lazy bean. */
         OTHER_PROXY
+    }
+
+    Setting readAt(Finding.@Nullable Place place) {
+        return new Setting(name, value, source, owners, held, reader, place);
     }
 
     /** Whether the text changes with the value. */

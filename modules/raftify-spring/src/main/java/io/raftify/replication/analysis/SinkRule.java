@@ -4,7 +4,7 @@ import java.lang.reflect.Field;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Advises against a command that emits values to a sink or publisher which outlives it. */
+/** Finds a command that emits values to a sink or publisher which outlives it. */
 @NullMarked
 record SinkRule(Reach reach, Findings findings) {
 
@@ -30,9 +30,9 @@ record SinkRule(Reach reach, Findings findings) {
         Ownership ownership = new Ownership(reach, call.arguments().get(0), reach::isLongLived);
         if (!ownership.roots().isEmpty()) {
             Field holder = ownership.roots().iterator().next();
-            findings.advise(Cause.SINK, call, WriteRule.nameOf(holder) + ", by " + call.name() + "()");
+            findings.add(Cause.SINK, call, WriteRule.nameOf(holder) + ", by " + call.name() + "()");
         } else if (ownership.isCaptured() || comesFromSetup(call)) {
-            findings.advise(Cause.SINK, call, call.describe());
+            findings.add(Cause.SINK, call, call.describe());
         }
     }
 

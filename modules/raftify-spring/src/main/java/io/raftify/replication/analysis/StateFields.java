@@ -1,6 +1,7 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.annotation.Derived;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.asm.Type;
 import io.raftify.replication.analysis.CallGraph.Signature;
@@ -17,9 +18,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +40,7 @@ final class StateFields {
     private final ApplicationCode code;
     private final Map<Class<?>, Class<?>> users = new HashMap<>();
     private final Set<Field> fields = new HashSet<>();
+    private final Map<Field, Class<?>> stored = new LinkedHashMap<>();
     private final Map<Class<?>, Class<?>> resultUsers = new HashMap<>();
     private final Set<String> beanClasses = new HashSet<>();
     private final Set<Class<?>> streamedClasses = new HashSet<>();
@@ -47,6 +51,8 @@ final class StateFields {
     private final Set<Class<?>> inRows = new HashSet<>();
     private final Set<Class<?>> inQueries = new LinkedHashSet<>();
     private final Set<Class<?>> inResults = new LinkedHashSet<>();
+    /** The replicated fields with {@code @Deterministic}, by the internal name of each class in them. */
+    private final MultiValueMap<String, Field> reviewed = new LinkedMultiValueMap<>();
 
     /** @param ownForm the interface of beans that serialize themselves */
     StateFields(List<Application.Bean> beans, ApplicationCode code, Class<?> ownForm) {
@@ -58,6 +64,9 @@ final class StateFields {
             }
             for (Field field : bean.state()) {
                 fields.add(field);
+                if (field.isAnnotationPresent(ReplicatedState.class)) {
+                    stored.putIfAbsent(field, bean.type());
+                }
                 Object value = HeldObjects.valueOf(field, bean.target());
                 if (value != null && hasIdentity(value)) {
                     objects.add(value);
@@ -66,6 +75,9 @@ final class StateFields {
                     marked.add(field, value);
                 }
                 addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inState, users);
+                if (field.isAnnotationPresent(Deterministic.class)) {
+                    addReviewedClasses(field, bean.type());
+                }
                 if (field.getType().getName().equals("io.raftify.replication.StoredMap")) {
                     addClasses(ResolvableType.forField(field, bean.type()), bean.type(), inRows, users);
                 }
@@ -77,6 +89,33 @@ final class StateFields {
             }
             bean.queries().forEach(method -> addParameters(method, bean.type(), inQueries));
         }
+        for (Class<?> type : inState) {
+            Stream.of(type.getDeclaredFields())
+                    .filter(StateFields::isData)
+                    .forEach(field -> stored.putIfAbsent(field, Objects.requireNonNull(users.get(type))));
+        }
+    }
+
+    private static boolean isData(Field field) {
+        return !Modifier.isStatic(field.getModifiers()) && !field.isAnnotationPresent(Derived.class);
+    }
+
+    private void addReviewedClasses(Field field, Class<?> bean) {
+        Set<Class<?>> classes = new HashSet<>();
+        addClasses(ResolvableType.forField(field, bean), bean, classes, users);
+        classes.forEach(type -> reviewed.add(Type.getInternalName(type), field));
+    }
+
+    /** Whether a replicated field that has the class suppresses that kind of finding. Takes the internal name of the class. */
+    boolean isReviewed(String owner, Deterministic.Kind kind) {
+        return reviewed.getOrDefault(owner, List.of()).stream().anyMatch(field -> Reviews.cover(field, kind));
+    }
+
+    /** Whether the field is replicated, and suppresses that kind of finding. A field of an entity does so through its class. */
+    boolean isReviewed(Field field, Deterministic.Kind kind) {
+        return (contains(field) && Reviews.cover(field, kind))
+                || Reviews.cover(field.getDeclaringClass(), kind)
+                || isReviewed(Type.getInternalName(field.getDeclaringClass()), kind);
     }
 
     /** Unrelated fields share small numbers, constants and empty collections. */
@@ -115,8 +154,7 @@ final class StateFields {
                 inherited.add(type.getSuperType());
                 pending.add(type.getSuperType());
                 Stream.of(raw.getDeclaredFields())
-                        .filter(field ->
-                                !Modifier.isStatic(field.getModifiers()) && !field.isAnnotationPresent(Derived.class))
+                        .filter(StateFields::isData)
                         .map(ResolvableType::forField)
                         .forEach(pending::add);
                 Stream.ofNullable(raw.getPermittedSubclasses())
@@ -125,6 +163,11 @@ final class StateFields {
                         .forEach(pending::add);
             }
         }
+    }
+
+    /** The fields that a snapshot stores, of beans and of the objects in them, each with the first bean that has it. */
+    Map<Field, Class<?>> storedFields() {
+        return stored;
     }
 
     /** For each class of a value, the first bean that has it. */

@@ -43,18 +43,14 @@ record WriteRule(Reach reach, Findings findings) {
                 .filter(root -> !isState(root) && !reach.state().isStreamed(root) && !harmless.allows(root))
                 .findFirst()
                 .ifPresent(root -> {
-                    boolean basic = write.direct()
-                            && (site.opcode() == Opcodes.PUTSTATIC
-                                    || reach.state().isOfABean(root))
-                            && findings.own().isOfBeanWithMarkedState(site);
                     if (site instanceof Call call && call.is(ENQUEUES)) {
-                        findings.add(Cause.UNREPLICATED_QUEUE, site, write.describe(nameOf(root)), basic);
+                        findings.add(Cause.UNREPLICATED_QUEUE, site, write.describe(nameOf(root)));
                     } else if (site instanceof Call call && SinkRule.emits(call)) {
-                        findings.add(Cause.SINK, site, write.describe(nameOf(root)), basic);
+                        findings.add(Cause.SINK, site, write.describe(nameOf(root)));
                     } else if (reach.state().isOfABean(root) && reach.state().isOfABean(site.code())) {
-                        findings.add(Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()), basic);
+                        findings.add(Cause.UNREPLICATED_FIELD, site, write.describe(root.getName()));
                     } else {
-                        findings.add(Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)), basic);
+                        findings.add(Cause.UNREPLICATED_OBJECT, site, write.describe(nameOf(root)));
                     }
                 });
         if (write.captured()) {
@@ -83,8 +79,9 @@ record WriteRule(Reach reach, Findings findings) {
         Field assigned = reach.field(site);
         for (Field root : write.roots()) {
             if (isState(root)) {
-                findings.add(
-                        Cause.QUERY_WRITE, site, write.describe(nameOf(root)), write.direct() && isMadeByABean(site));
+                if (!reach.state().isReviewed(root, Cause.QUERY_WRITE.kind())) {
+                    findings.add(Cause.QUERY_WRITE, site, write.describe(nameOf(root)));
+                }
             } else if (root.equals(assigned) && commands.reads(root)) {
                 findings.add(Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
             }
@@ -105,17 +102,7 @@ record WriteRule(Reach reach, Findings findings) {
         }
     }
 
-    /** Whether a bean's own method has the instruction, or calls the setter that has it. */
-    private boolean isMadeByABean(Site write) {
-        Code method = write.code();
-        return reach.state().isOfABean(method)
-                || (method.name().startsWith("set")
-                        && reach.callers(method).stream()
-                                .anyMatch(call -> reach.state().isOfABean(call.code())));
-    }
-
-    /** @param direct whether an assignment or a collection's own method changes a part of the root. Only that fails a start with {@code check=fail} */
-    private record Write(Set<Field> roots, boolean captured, boolean direct, String how) {
+    private record Write(Set<Field> roots, boolean captured, String how) {
 
         String describe(String root) {
             return root + (how.isEmpty() ? "" : ", " + how);
@@ -131,23 +118,23 @@ record WriteRule(Reach reach, Findings findings) {
             return site.opcode() == Opcodes.PUTSTATIC
                             || reach.state().isOfABean(field)
                             || reach.state().contains(field)
-                    ? new Write(Set.of(field), false, true, "")
-                    : into(site.operand(1), "by assigning " + nameOf(field), true);
+                    ? new Write(Set.of(field), false, "")
+                    : into(site.operand(1), "by assigning " + nameOf(field));
         }
         if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
-            return into(site.operand(2), "by assigning an element", true);
+            return into(site.operand(2), "by assigning an element");
         }
         if (site instanceof Call call && call.is(ADVANCES)) {
             // Only an iterator that is kept in a field outlives the call.
             Stream<Field> holders = Trace.fields(reach, call.receiver(), lookup -> lookup.is(LOOKS_UP));
             Set<Field> roots = holders.filter(reach::isLongLived).collect(Collectors.toSet());
-            return new Write(roots, false, false, "by " + call.name() + "()");
+            return new Write(roots, false, "by " + call.name() + "()");
         }
         if (!(site instanceof Call call)) {
             return null;
         }
         return changesFirstArgument(call)
-                ? into(call.arguments().get(0), "by " + call.name() + "()", changesCollection(call) && !call.isLater())
+                ? into(call.arguments().get(0), "by " + call.name() + "()")
                 : null;
     }
 
@@ -171,13 +158,13 @@ record WriteRule(Reach reach, Findings findings) {
         return (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
     }
 
-    private Write into(SourceValue object, String how, boolean direct) {
+    private Write into(SourceValue object, String how) {
         Ownership ownership =
                 new Ownership(reach, object, field -> reach.state().isOfABean(field) || isState(field));
         Set<Field> roots = new LinkedHashSet<>(ownership.roots());
         // Coverage tools keep their probes in such a field.
         roots.removeIf(Field::isSynthetic);
-        return new Write(roots, ownership.isCaptured(), direct && !ownership.isIndirect(), how);
+        return new Write(roots, ownership.isCaptured(), how);
     }
 
     private boolean isState(Field field) {

@@ -84,8 +84,8 @@ public final class BeanCalls {
         }
         return event
                 + ". If its bean has @ConfigurationProperties, a refresh by Spring Cloud has replaced the original object."
-                + " Move the properties to a bean of their own, or set spring.cloud.refresh.never-refreshable as the warning at"
-                + " the start shows. Then restart this member. If your own code has created the object, " + declare;
+                + " Move the properties to a bean of their own, or add the bean's class to spring.cloud.refresh.never-refreshable."
+                + " Then restart this member. If your own code has created the object, " + declare;
     }
 
     private Call resolve(ReplicatedBean bean, Method called) {

@@ -1,12 +1,14 @@
 package io.raftify.replication.call;
 
 import io.raftify.annotation.LibraryBean;
+import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.timers.TimerTable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -19,9 +21,10 @@ public final class CallRules {
 
     private final TaskHandlers tasks;
     private final AfterApply afterApply;
-    private final @Nullable CallerTransactions transactions = HAS_TRANSACTIONS ? new CallerTransactions() : null;
+    private final @Nullable CallerTransactions transactions;
 
-    public CallRules(TaskHandlers tasks, AfterApply afterApply) {
+    public CallRules(TaskHandlers tasks, AfterApply afterApply, Supplier<DeterminismCheck> level) {
+        this.transactions = HAS_TRANSACTIONS ? new CallerTransactions(level) : null;
         this.tasks = tasks;
         this.afterApply = afterApply;
     }

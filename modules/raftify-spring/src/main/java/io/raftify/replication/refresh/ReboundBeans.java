@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.target.AbstractBeanFactoryBasedTargetSource;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -45,18 +48,18 @@ final class ReboundBeans {
     private static final Pattern IMMUTABLE_CONTAINERS = Pattern.compile(
             "java\\.util\\.(ImmutableCollections|Collections\\$(Empty|Singleton))|kotlin\\.collections\\.Empty");
 
-    private final ApplicationContext context;
+    private final ConfigurableListableBeanFactory beanFactory;
     private final Set<String> excluded;
 
     /** The names of the beans, by their objects at the start. */
     private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 
-    private ReboundBeans(ApplicationContext context, BeanWrapper rebinder) {
-        this.context = context;
+    private ReboundBeans(ConfigurableListableBeanFactory beanFactory, BeanWrapper rebinder) {
+        this.beanFactory = beanFactory;
         this.excluded = strings(rebinder, "neverRefreshable");
         for (String name : new TreeSet<>(strings(rebinder, "beanNames"))) {
-            if (context.containsBean(name) && context.isSingleton(name)) {
-                Object bean = context.getBean(name);
+            if (beanFactory.containsBean(name) && beanFactory.isSingleton(name)) {
+                Object bean = beanFactory.getBean(name);
                 if (!excluded.contains(name)
                         && !excluded.contains(AopUtils.getTargetClass(bean).getName())) {
                     names.put(Proxies.target(bean), name);
@@ -66,14 +69,14 @@ final class ReboundBeans {
     }
 
     /** Empty if the application cannot be refreshed. */
-    static Optional<ReboundBeans> of(ApplicationContext context) {
-        ClassLoader loader = context.getClassLoader();
+    static Optional<ReboundBeans> of(ConfigurableListableBeanFactory beanFactory) {
+        ClassLoader loader = beanFactory.getBeanClassLoader();
         if (!ClassUtils.isPresent(REBINDER, loader)) {
             return Optional.empty();
         }
-        Object rebinder = context.getBeanProvider(ClassUtils.resolveClassName(REBINDER, loader))
+        Object rebinder = beanFactory.getBeanProvider(ClassUtils.resolveClassName(REBINDER, loader))
                 .getIfUnique();
-        return Optional.ofNullable(rebinder).map(found -> new ReboundBeans(context, new BeanWrapperImpl(found)));
+        return Optional.ofNullable(rebinder).map(found -> new ReboundBeans(beanFactory, new BeanWrapperImpl(found)));
     }
 
     private static Set<String> strings(BeanWrapper rebinder, String property) {
@@ -97,6 +100,30 @@ final class ReboundBeans {
         return changing;
     }
 
+    /** Whether the setting's field holds the proxy of a bean that each refresh creates again. */
+    boolean holdsRefreshScope(Setting setting) {
+        return setting.held().stream()
+                .flatMap(held -> Stream.concat(Stream.of(held), elementsOf(held)))
+                .anyMatch(value -> value instanceof Advised proxy
+                        && proxy.getTargetSource() instanceof AbstractBeanFactoryBasedTargetSource source
+                        && isInRefreshScope(source.getTargetBeanName()));
+    }
+
+    private static Stream<?> elementsOf(Object injected) {
+        if (injected instanceof Object[] array) {
+            return Stream.of(array);
+        }
+        if (injected instanceof Optional<?> optional) {
+            return optional.stream();
+        }
+        return injected instanceof Advised ? Stream.empty() : partsOf(injected).stream();
+    }
+
+    private boolean isInRefreshScope(String name) {
+        return beanFactory.containsBeanDefinition(name)
+                && "refresh".equals(beanFactory.getBeanDefinition(name).getScope());
+    }
+
     /** Spring Boot refills an existing map or collection, so every field that shares it changes. It replaces a value such as a text. */
     private static boolean isBoundInPlace(Object value) {
         return (value instanceof Map<?, ?> || value instanceof Collection<?>)
@@ -106,9 +133,8 @@ final class ReboundBeans {
     /** Spring Boot binds such a bean only when it creates it. */
     private boolean isBoundByConstructor(Object bean) {
         String name = Objects.requireNonNull(names.get(bean));
-        return context.getAutowireCapableBeanFactory() instanceof ConfigurableListableBeanFactory beans
-                && beans.containsBeanDefinition(name)
-                && String.valueOf(beans.getBeanDefinition(name).getAttribute(BIND_METHOD))
+        return beanFactory.containsBeanDefinition(name)
+                && String.valueOf(beanFactory.getBeanDefinition(name).getAttribute(BIND_METHOD))
                         .equals("VALUE_OBJECT");
     }
 
@@ -155,7 +181,7 @@ final class ReboundBeans {
     /** A refresh replaces the object behind a proxy, and changes any other bean in place. */
     Object current(Object atStart) {
         String name = names.get(atStart);
-        return name == null ? atStart : Proxies.target(context.getBean(name));
+        return name == null ? atStart : Proxies.target(beanFactory.getBean(name));
     }
 
     /** Spring Cloud compares the exact class, and Spring generates a subclass of a {@code @Configuration}. It also accepts a bean's name. */

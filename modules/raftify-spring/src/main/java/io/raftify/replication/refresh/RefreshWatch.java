@@ -39,34 +39,27 @@ public final class RefreshWatch implements SmartApplicationListener {
     /** The last known values, by the names of their settings. */
     private final Map<String, String> values = new HashMap<>();
 
-    /** The names of the settings that a refresh binds again. */
-    private final List<String> rebound = new ArrayList<>();
-
-    /** The beans that have those settings. */
-    private final Set<String> reboundBeans = new TreeSet<>();
+    /** Whether a refresh binds one of the settings again. */
+    private final boolean anyRebound;
 
     private RefreshWatch(RaftNode node, ReboundBeans beans, List<Setting> settings) {
         this.node = node;
         this.beans = beans;
         this.settings = settings;
-        for (Setting setting : settings) {
-            values.put(setting.name(), setting.value());
-            Set<String> changing = beans.thatChange(setting);
-            if (!changing.isEmpty()) {
-                rebound.add(setting.name());
-                reboundBeans.addAll(changing);
-            }
-        }
+        this.anyRebound = settings.stream().anyMatch(setting -> !beans.thatChange(setting).isEmpty());
+        settings.forEach(setting -> values.put(setting.name(), setting.value()));
     }
 
-    /** Logs the settings that can change unnoticed or unsafely, and watches for refreshes. Call it once, when all singletons exist. */
+    /** Watches for the refreshes that the startup check has missed or tolerated. Call it once, when all singletons exist. */
     public static void start(ConfigurableApplicationContext context, RaftNode node, List<Setting> settings) {
         if (settings.isEmpty()) {
             return;
         }
         warnOfScopedBeans(settings);
         try {
-            ReboundBeans.of(context).ifPresent(beans -> new RefreshWatch(node, beans, settings).listenTo(context));
+            // Listeners of the same order run as they were added, so this one follows the listener that binds the beans again.
+            ReboundBeans.of(context.getBeanFactory())
+                    .ifPresent(beans -> context.addApplicationListener(new RefreshWatch(node, beans, settings)));
         } catch (RuntimeException | LinkageError failure) {
             log.warn(
                     "The configuration properties could not be inspected, so a refresh is not watched. Do not refresh these settings: {}",
@@ -75,44 +68,14 @@ public final class RefreshWatch implements SmartApplicationListener {
         }
     }
 
-    private void listenTo(ConfigurableApplicationContext context) {
-        warnOfReboundSettings();
-        warnOfLookups();
-        // Listeners of the same order run as they were added, so this one follows the listener that binds the beans
-        // again.
-        context.addApplicationListener(this);
-    }
-
     private static void warnOfScopedBeans(List<Setting> settings) {
         List<String> fields = namesOf(settings, Setting.Source.SCOPED_PROXY);
         if (!fields.isEmpty()) {
             log.warn(
-                    "The settings of the beans in {} do not count as a part of the build, because a scope such as @RefreshScope hides"
-                            + " them from raftify. Commands use those beans, so a refresh of such a setting is unsafe. Remove the"
-                            + " scope. Until then, change such a setting only in a deployment that also changes"
+                    "The settings of the beans in {} do not count as a part of the build, because their scope hides them from"
+                            + " raftify. Remove the scope. Until then, change such a setting only in a deployment that also changes"
                             + " raftify.deployment.revision.",
                     fields);
-        }
-    }
-
-    private void warnOfReboundSettings() {
-        if (!rebound.isEmpty()) {
-            log.warn(
-                    "A refresh of the settings {} is unsafe, because commands read them, and each member would change them at another"
-                            + " moment. Exclude them with {}, and change them by a deployment.",
-                    rebound,
-                    beans.exclusionOf(reboundBeans));
-        }
-    }
-
-    private void warnOfLookups() {
-        List<String> names = namesOf(settings, Setting.Source.ENVIRONMENT);
-        if (!names.isEmpty()) {
-            log.warn(
-                    "A refresh of the settings {} is unsafe, because commands look them up in the Environment, and each member would"
-                            + " change them at another moment. Inject each one into a field with @Value instead, and change it by a"
-                            + " deployment.",
-                    names);
         }
     }
 
@@ -136,7 +99,7 @@ public final class RefreshWatch implements SmartApplicationListener {
                 warnOfChange(changed);
             }
             // Every refresh resets a bean to its defaults for a moment, in which a command may have run.
-            if (!changed.isEmpty() || !rebound.isEmpty()) {
+            if (!changed.isEmpty() || anyRebound) {
                 snapshotIfAlone();
             }
         } else if (!namesOf(settings, Setting.Source.SCOPED_PROXY).isEmpty()) {

@@ -1,4 +1,4 @@
-/** Warns of settings that Spring Cloud can change while commands read them, and protects a single member's data from such a change. */
+/** Finds the settings that Spring Cloud can change while commands read them, and protects a single member's data from such a change. */
 @NullMarked
 package io.raftify.replication.refresh;
 

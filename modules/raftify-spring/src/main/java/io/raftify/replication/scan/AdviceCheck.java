@@ -58,7 +58,7 @@ final class AdviceCheck {
         List<Finding> findings = received.stream()
                 .flatMap(call -> advice.check(call, bean, type, replicated).stream()
                         .flatMap(problem -> Stream.ofNullable(call.place())
-                                .map(place -> new Finding(place, problem, Finding.Grade.INDIRECT))))
+                                .map(place -> new Finding(place, problem))))
                 .toList();
         if (!received.isEmpty() && NestedAdvice.hasLimit(bean) && reachesReplicatedBean(type)) {
             received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));

@@ -84,7 +84,10 @@ final class BeanCheck {
         }
         boolean streamed = StreamedState.class.isAssignableFrom(bean.type());
         if (!scan.commands().isEmpty() && scan.state().isEmpty() && !streamed && !canDelegate()) {
-            throw withoutState(bean, firstMarked(), "");
+            throw bean.refused(
+                    firstMarked(),
+                    "The bean has commands but no field marked @ReplicatedState, so a restart would lose what they change.",
+                    "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself as a StreamedState. A bean without state may call the commands of other beans.");
         }
         if (scan.commands().isEmpty() && streamed) {
             throw bean.refused(
@@ -102,14 +105,6 @@ final class BeanCheck {
                                 && !BeanUtils.isSimpleProperty(field.getType()))
                 || scan.commands().keySet().stream()
                         .anyMatch(method -> List.of(method.getParameterTypes()).contains(CommandContext.class));
-    }
-
-    static ReplicatedBeanException withoutState(CheckedBean bean, @Nullable Method command, String detail) {
-        return bean.refused(
-                command,
-                "The bean has commands but no field marked @ReplicatedState, so a restart would lose what they change."
-                        + detail,
-                "Mark the fields that the commands change @ReplicatedState, or let the class write its state itself as a StreamedState. A bean without state may call the commands of other beans.");
     }
 
     /** What can be said of the bean itself. */

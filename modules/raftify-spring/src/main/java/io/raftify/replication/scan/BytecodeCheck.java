@@ -87,21 +87,6 @@ final class BytecodeCheck {
             }
         }
         beans.forEach(bean -> refuseUnfitForJournals(bean, refusals));
-        for (Finding write : analysis.findings()) {
-            for (ReplicatedBean bean : beans) {
-                if (write.problem().kind() == Deterministic.Kind.UNREPLICATED
-                        && write.grade() != Finding.Grade.ADVICE
-                        && bean.type() == write.place().bean()
-                        && !bean.commands().isEmpty()
-                        && bean.state().schemas().isEmpty()
-                        && bean.state().streamed() == null) {
-                    refusals.add(BeanCheck.withoutState(
-                            new CheckedBean(bean.name(), bean.type()),
-                            bean.commands().keySet().iterator().next(),
-                            " " + write.text()));
-                }
-            }
-        }
     }
 
     private void refuseUnfitForJournals(ReplicatedBean bean, Refusals refusals) {

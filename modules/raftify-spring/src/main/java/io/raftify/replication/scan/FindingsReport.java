@@ -37,6 +37,9 @@ final class FindingsReport {
     private static final String SUPPRESSION =
             "If a place is harmless, mark its method @Deterministic(\"why\"); for a place in a library, mark your method that calls it. Add the kind in brackets to keep the other checks, as in"
                     + " @Deterministic(value = \"only a sum\", ignore = Kind.ORDER).";
+    private static final String AFTER_A_CRASH =
+            "If all members have crashed, do not edit the code yet, because their logs need this build. Start them once with"
+                    + " raftify.determinism.check=warn, stop them gracefully, and then deploy the changes.";
 
     /** By rank, kind, file and line. A shorter number is smaller, so that line 91 comes before line 101. */
     private static final Comparator<Finding> ORDER = Comparator.comparingInt(FindingsReport::rankOf)
@@ -51,7 +54,7 @@ final class FindingsReport {
     /** The {@linkplain Finding#subject() subjects} that were reported. */
     private final Set<List<String>> seen = new HashSet<>();
 
-    private final Set<List<Object>> explained = new HashSet<>();
+    private final Set<String> explained = new HashSet<>();
     private final List<Finding> warned = new ArrayList<>();
 
     FindingsReport(DeterminismCheck level, Collection<CheckedBean> found) {
@@ -59,39 +62,31 @@ final class FindingsReport {
         found.forEach(bean -> beans.put(bean.type(), bean));
     }
 
-    /** Throws a {@link ReplicatedBeanException} that lists all fatal findings, if there are any. */
+    /** Throws a {@link ReplicatedBeanException} that lists the findings, unless the level tolerates them. */
     synchronized void atStartup(List<Finding> findings) {
-        List<Finding> fatal = unseen(findings.stream().filter(this::isFatal));
-        warn(findings);
-        if (!fatal.isEmpty()) {
-            String separator = System.lineSeparator() + "  - ";
-            boolean several = fatal.stream().map(this::beanOf).distinct().count() > 1;
-            ReplicatedBeanException refusal = beanOf(fatal.get(0))
-                    .refused(
-                            null,
-                            (several ? "Its code and that of other replicated beans" : "Its code")
-                                    + " could make members differ, and 'raftify.determinism.check' is '"
-                                    + level.name().toLowerCase(Locale.ROOT) + "':"
-                                    + causesOf(fatal)
-                                            .map(cause -> separator + describe(cause))
-                                            .collect(Collectors.joining())
-                                    + System.lineSeparator(),
-                            "Make these changes. " + SUPPRESSION);
-            refusal.addSuppressed(new IllegalStateException(refusal.problem()));
-            throw refusal;
+        if (level != DeterminismCheck.STRICT || findings.isEmpty()) {
+            warn(findings);
+            return;
         }
-    }
-
-    private boolean isFatal(Finding finding) {
-        return switch (finding.grade()) {
-            case DIRECT -> level == DeterminismCheck.STRICT || level == DeterminismCheck.FAIL;
-            case INDIRECT -> level == DeterminismCheck.STRICT;
-            case ADVICE, DIRECT_ADVICE -> false;
-        };
+        List<Finding> all = unseen(findings);
+        String separator = System.lineSeparator() + "  - ";
+        boolean several = all.stream().map(this::beanOf).distinct().count() > 1;
+        ReplicatedBeanException refusal = beanOf(all.get(0))
+                .refused(
+                        null,
+                        (several ? "Its code and that of other replicated beans" : "Its code")
+                                + " could make members differ or give a wrong result, and 'raftify.determinism.check' is 'strict':"
+                                + causesOf(all)
+                                        .map(cause -> separator + describe(cause))
+                                        .collect(Collectors.joining())
+                                + System.lineSeparator(),
+                        "Make these changes. " + SUPPRESSION + " " + AFTER_A_CRASH);
+        refusal.addSuppressed(new IllegalStateException(refusal.problem()));
+        throw refusal;
     }
 
     synchronized void warn(List<Finding> findings) {
-        List<Finding> added = unseen(findings.stream());
+        List<Finding> added = unseen(findings);
         if (level != DeterminismCheck.OFF && !added.isEmpty()) {
             warned.addAll(added);
             causesOf(added)
@@ -110,8 +105,9 @@ final class FindingsReport {
         };
     }
 
-    private List<Finding> unseen(Stream<Finding> findings) {
-        return findings.sorted(ORDER.thenComparing(Finding::grade))
+    private List<Finding> unseen(List<Finding> findings) {
+        return findings.stream()
+                .sorted(ORDER)
                 .filter(finding -> seen.add(finding.subject()))
                 .toList();
     }
@@ -129,7 +125,7 @@ final class FindingsReport {
     private String describe(List<Finding> cause) {
         Finding first = cause.get(0);
         boolean repeated = first.problem().kind() == Deterministic.Kind.UNREPLICATED
-                && !explained.add(List.of(first.problem().why(), isFatal(first)));
+                && !explained.add(first.problem().why());
         StringBuilder text = new StringBuilder(
                 repeated ? first.headline() + ". " + first.problem().remedy() : first.text());
         text.append(" [" + first.problem().kind() + "]");
@@ -153,10 +149,9 @@ final class FindingsReport {
                 + finding.problem().detail();
     }
 
-    /** Null if all findings are direct. */
+    /** Null if no finding was logged. */
     synchronized @Nullable String warning() {
         return warned.stream()
-                .filter(finding -> !finding.isDirect() && finding.grade() != Finding.Grade.DIRECT_ADVICE)
                 .findFirst()
                 .map(first -> first.text()
                         + (warned.size() > 1

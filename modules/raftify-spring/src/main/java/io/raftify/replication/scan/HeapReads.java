@@ -15,7 +15,9 @@ import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.support.Declarations;
+import io.raftify.replication.analysis.Reviews;
 import io.raftify.replication.types.ValueType;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -51,10 +53,6 @@ public final class HeapReads implements HeldObjects.Guide {
 
     private final IdentityHashMap<Object, String> stateObjects = new IdentityHashMap<>();
 
-    /** The names of the fields that may hold either a view or a copy of heap state. */
-    private final Map<Field, String> possibleViews = new HashMap<>();
-
-    private final SortedSet<String> possiblyFound = new TreeSet<>();
     private final SortedSet<String> found = new TreeSet<>();
 
     private HeapReads(Collection<ReplicatedBean> beans, ClassFiles files) {
@@ -77,7 +75,6 @@ public final class HeapReads implements HeldObjects.Guide {
 
     private SortedSet<String> by(Method method, Predicate<Class<?>> followed) {
         found.clear();
-        possiblyFound.clear();
         if (!stateFields.isEmpty()) {
             HeldObjects objects = new HeldObjects(files, followed, this);
             beans.forEach(bean -> objects.hold(bean.target()));
@@ -91,7 +88,7 @@ public final class HeapReads implements HeldObjects.Guide {
      * Checks every snapshot query.
      *
      * @param skipped receives the warning for each query that cannot be checked
-     * @return the reads that pass through a jar with other package names, which do not fail the start
+     * @return the reads that pass through a jar with other package names, which are findings
      * @throws ReplicatedBeanException if one can read heap state
      */
     static List<Finding> check(Collection<ReplicatedBean> beans, ClassFiles files, Consumer<String> skipped) {
@@ -112,10 +109,9 @@ public final class HeapReads implements HeldObjects.Guide {
         try {
             fields = by(method, application::isNearABean);
             if (fields.isEmpty()) {
-                by(method, application::contains)
-                        .forEach(field -> findings.add(finding(bean, method, field, Finding.Grade.INDIRECT)));
-                possiblyFound.forEach(field -> findings.add(
-                        finding(bean, method, field + ", which may be a view of the state", Finding.Grade.ADVICE)));
+                by(method, application::contains).stream()
+                        .filter(field -> !isReviewed(bean, method, field))
+                        .forEach(field -> findings.add(finding(bean, method, field)));
             }
         } catch (UnknownReachException | LinkageError unknown) {
             skipped.accept("The snapshot query " + Declarations.describe(method) + " of bean '" + bean.name()
@@ -134,7 +130,13 @@ public final class HeapReads implements HeldObjects.Guide {
         }
     }
 
-    private static Finding finding(ReplicatedBean bean, Method query, String field, Finding.Grade grade) {
+    private boolean isReviewed(ReplicatedBean bean, Method query, String fieldName) {
+        Stream<Field> fields = stateFields.keySet().stream().filter(field -> fieldName.equals(stateFields.get(field)));
+        return Stream.<AnnotatedElement>concat(Stream.of(query, query.getDeclaringClass(), bean.type()), fields)
+                .anyMatch(each -> Reviews.cover(each, Deterministic.Kind.LOCAL_READ));
+    }
+
+    private static Finding finding(ReplicatedBean bean, Method query, String field) {
         return new Finding(
                 new Finding.Place(
                         bean.type(),
@@ -146,8 +148,7 @@ public final class HeapReads implements HeldObjects.Guide {
                         "can read " + field,
                         field,
                         "commands change that field while the query runs.",
-                        "Keep that state in a StoredMap."),
-                grade);
+                        "Keep that state in a StoredMap."));
     }
 
     /** The timer table has no queries. */
@@ -171,9 +172,7 @@ public final class HeapReads implements HeldObjects.Guide {
                 return;
             }
             String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
-            if (inspection.possibleViews().contains(field.getName())) {
-                possibleViews.put(field, name);
-            } else {
+            if (!inspection.possibleViews().contains(field.getName())) {
                 stateFields.put(field, name);
                 if (value != null && !isValue(field) && !HeldObjects.isShared(value)) {
                     stateObjects.put(value, name);
@@ -208,9 +207,6 @@ public final class HeapReads implements HeldObjects.Guide {
 
     @Override
     public boolean entersField(Field field) {
-        if (possibleViews.containsKey(field)) {
-            possiblyFound.add(possibleViews.get(field));
-        }
         return !isFound(stateFields.get(field)) && !Modifier.isStatic(field.getModifiers());
     }
 

@@ -59,7 +59,7 @@ class SharedSettingsTests {
     }
 
     private SharedSettings withFee(long code, String fee) {
-        Setting setting = new Setting("fee", fee, Setting.Source.FIELD, List.of(), List.of(), none -> fee);
+        Setting setting = new Setting("fee", fee, Setting.Source.FIELD, List.of(), List.of(), none -> fee, null);
         return new SharedSettings(code, List.of(setting), directory);
     }
 

@@ -51,7 +51,7 @@ import org.springframework.boot.test.context.TestComponent
 import org.springframework.context.annotation.Import
 import tools.jackson.module.kotlin.jacksonMapperBuilder
 
-@RaftClusterTest(classes = [SuspendTests.Application::class], properties = ["raftify.determinism.check=fail"])
+@RaftClusterTest(classes = [SuspendTests.Application::class])
 class SuspendTests {
 
     @EnableAutoConfiguration

@@ -27,7 +27,6 @@ final class RecipesProcess {
                 "--server.port=" + address.substring(address.indexOf(':') + 1),
                 "--raftify.node-id=" + id,
                 "--raftify.data-dir=" + data,
-                "--raftify.determinism.check=strict",
                 "--raftify.election.timeout=3s",
                 "--raftify.proposal.timeout=50s",
                 "--raftify.read.timeout=50s"));

@@ -1,6 +1,5 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,11 +16,11 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** What a command feeds stays empty on a member that loads a snapshot. */
 @NullMarked
 @Tag("extended")
-class FeedAdviceTests {
+class FeedFindingsTests {
 
     private final Path directory;
 
-    FeedAdviceTests(@TempDir Path directory) {
+    FeedFindingsTests(@TempDir Path directory) {
         this.directory = directory;
     }
 
@@ -58,8 +57,8 @@ class FeedAdviceTests {
         "flow.tryEmit(item), Shop.flow",
         "subscribers.forEach(each -> each.next(item)), Shop.subscribers"
     })
-    void aSinkOrPublisherGetsAdvice(String code, String name) throws IOException {
-        assertThat(advice(shop(code))).contains(name, "CommandContext.publish", "Resync");
+    void aSinkOrPublisherIsAFinding(String code, String name) throws IOException {
+        assertThat(findings(shop(code))).contains(name, "CommandContext.publish", "Resync");
     }
 
     @Test
@@ -70,7 +69,7 @@ class FeedAdviceTests {
 
     @Test
     void replicatedAndTemporaryObjectsAreNoFinding() throws IOException {
-        assertThat(advice(shop("Sinks.one().tryEmitValue(item); new ArrayDeque<String>().add(item)")))
+        assertThat(findings(shop("Sinks.one().tryEmitValue(item); new ArrayDeque<String>().add(item)")))
                 .isEmpty();
     }
 }

@@ -1,7 +1,7 @@
 package io.raftify.replication;
 
-import static io.raftify.replication.ReplicationTestSupport.advice;
 import static io.raftify.replication.ReplicationTestSupport.findings;
+import static io.raftify.replication.ReplicationTestSupport.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,11 +20,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** A command may read a setting that counts as a part of the build. */
 @NullMarked
 @Tag("extended")
-class SettingAdviceTests {
+class SettingFindingsTests {
 
     private final Path directory;
 
-    SettingAdviceTests(@TempDir Path directory) {
+    SettingFindingsTests(@TempDir Path directory) {
         this.directory = directory;
     }
 
@@ -63,12 +63,12 @@ class SettingAdviceTests {
                 "environment.getProperty(\"fee\", Long.class, 0L)",
                 "lookUp(\"fee\")"
             })
-    void aSettingThatTheBuildIncludesPassesAStrictStart(String code, CapturedOutput output) throws IOException {
+    void aSettingThatTheBuildIncludesIsNoFinding(String code, CapturedOutput output) throws IOException {
         ApplicationContextRunner shop = shop(code);
 
         assertThat(findings(shop)).isEmpty();
-        assertThat(output.getAll()).contains("Give every member the same value");
-        assertThat(output.getAll()).contains("): you need not act if it has the same value on every member.");
+        assertThat(warning(shop)).isEmpty();
+        assertThat(output.getAll()).doesNotContain("[ENVIRONMENT]");
     }
 
     @ParameterizedTest
@@ -85,11 +85,5 @@ class SettingAdviceTests {
                 """);
 
         assertThat(findings(app.context("Shop"))).contains("reads a property");
-    }
-
-    @Test
-    void onlyASettingThatIsNotDirectShowsInTheStatus() throws IOException {
-        assertThat(advice(shop("injected"))).isEmpty();
-        assertThat(advice(shop("fees.getFee()"))).contains("Give every member the same value");
     }
 }

@@ -1,0 +1,103 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.replication.analysis.CallGraph.Body;
+import io.raftify.replication.analysis.CallGraph.Signature;
+import io.raftify.replication.analysis.CommandCalls.CommandCall;
+import io.raftify.replication.analysis.CommandPaths.Step;
+import io.raftify.replication.bytecode.Classes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.core.annotation.MergedAnnotation;
+
+/** Checks the listeners of commands' events. Such an event arrives on every member, without a transaction, and it can be missed. */
+@NullMarked
+final class ListenerRule {
+
+    private static final String TRANSACTIONAL = "org.springframework.transaction.event.TransactionalEventListener";
+
+    private final Reach commands;
+    private final List<Finding> found = new ArrayList<>();
+
+    ListenerRule(Reach commands) {
+        this.commands = commands;
+    }
+
+    /** @param source follows the code of the listeners */
+    List<Finding> check(Collaborators source) {
+        PublishedEvents published = new PublishedEvents(commands);
+        if (published.isEmpty()) {
+            return found;
+        }
+        List<Listener> all = Listener.allIn(commands.application(), commands.applicationCode());
+        // The value is the replicated bean under which a finding is listed.
+        Map<BeanMethod, Class<?>> listeners = new LinkedHashMap<>();
+        for (Listener listener : all) {
+            for (Class<?> event : listener.events()) {
+                published.publisherOf(event).ifPresent(publisher -> {
+                    Class<?> bean = commands.beanThatRuns(publisher);
+                    listeners.putIfAbsent(listener.method(), bean);
+                    checkTransaction(listener.method(), event, bean);
+                });
+            }
+        }
+        if (!listeners.isEmpty()) {
+            Reach reach = source.reachOf(listeners.keySet().stream().map(BeanMethod::entry).toList());
+            CommandCalls calls = new CommandCalls(reach);
+            listeners.keySet().forEach(listener -> checkCommands(listener, calls));
+            if (!Listener.handleResync(all, commands.application())) {
+                checkCaches(listeners, reach);
+            }
+        }
+        return found;
+    }
+
+    private void checkTransaction(BeanMethod listener, Class<?> event, Class<?> bean) {
+        MergedAnnotation<?> transactional = listener.annotation(TRANSACTIONAL);
+        if (transactional.isPresent() && !transactional.getBoolean("fallbackExecution")) {
+            Cause cause = Cause.TRANSACTIONAL_LISTENER;
+            listener.place(bean, cause.kind(), commands.files())
+                    .ifPresent(place -> found.add(new Finding(place, cause.problem(event.getSimpleName()))));
+        }
+    }
+
+    private void checkCommands(BeanMethod listener, CommandCalls calls) {
+        Cause cause = Cause.COMMAND_IN_LISTENER;
+        for (CommandCall call : calls.from(listener.entry(), cause.kind(), ListenerRule::runsOnOneMember)) {
+            if (calls.lacksKey(call) || calls.hasRandomKey(call)) {
+                found.add(new Finding(
+                        calls.placeOf(call, listener.entry()),
+                        cause.problem(call.command().describe())));
+            }
+        }
+    }
+
+    private static boolean runsOnOneMember(Step step) {
+        return step.node() instanceof Body body
+                && Classes.declared(body.owner(), body.method().name + body.method().desc)
+                        .anyMatch(method -> new BeanMethod(body.owner(), method)
+                                .annotation(BeanMethod.LEADER_ONLY)
+                                .isPresent());
+    }
+
+    private void checkCaches(Map<BeanMethod, Class<?>> listeners, Reach reach) {
+        Cause cause = Cause.CACHE_WITHOUT_RESYNC;
+        CacheWrites writes = new CacheWrites(reach);
+        listeners.forEach((listener, bean) -> {
+            Function<Site, Optional<Signature>> entries = reach.entriesTo(
+                    entry -> entry.equals(listener.entry()) && !Reviews.cover(entry.owner(), cause.kind()),
+                    code -> code.isReviewed(cause.kind()) || isReplicated(code));
+            writes.all().forEach((site, cache) -> entries.apply(site)
+                    .ifPresent(entry -> found.add(new Finding(Findings.placeOf(bean, site, entry), cause.problem(cache)))));
+        });
+    }
+
+    /** The other rules check what commands and queries change. */
+    private static boolean isReplicated(Code method) {
+        return BeanClasses.isAnnotated(method.annotations(), Program.MARKED);
+    }
+}

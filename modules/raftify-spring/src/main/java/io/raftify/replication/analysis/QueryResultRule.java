@@ -1,0 +1,92 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.asm.Handle;
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
+import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Instructions;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
+
+/** Finds a query whose result cannot be copied, because it is an iterator or a function. Its caller could reach the state through it. */
+@NullMarked
+record QueryResultRule(Reach commands, Reach queries) {
+
+    private static final List<Class<?>> CURSORS = List.of(Iterator.class, Enumeration.class, Spliterator.class);
+
+    List<Finding> check() {
+        List<Finding> found = new ArrayList<>();
+        for (Application.Bean bean : commands.application().replicatedBeans()) {
+            for (Method query : bean.queries()) {
+                uncopiedIn(ResolvableType.forMethodReturnType(query, bean.type()), new HashSet<>())
+                        .findFirst()
+                        .filter(type -> !isOnlyCalledByCommands(bean.type(), query))
+                        .ifPresent(type -> new BeanMethod(bean.type(), query)
+                                .place(bean.type(), Cause.UNCOPIED_RESULT.kind(), commands.files())
+                                .ifPresent(place -> found.add(
+                                        new Finding(place, Cause.UNCOPIED_RESULT.problem(type.getSimpleName())))));
+            }
+        }
+        return found;
+    }
+
+    /** The type itself, its elements, and the components of a record. */
+    private Stream<Class<?>> uncopiedIn(ResolvableType type, Set<java.lang.reflect.Type> seen) {
+        Class<?> raw = type.toClass();
+        if (isUncopied(raw)) {
+            return Stream.of(raw);
+        }
+        if (!seen.add(type.getType()) || raw == Class.class) {
+            return Stream.empty();
+        }
+        Stream<ResolvableType> elements = type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
+        Stream<ResolvableType> components = Stream.ofNullable(raw.getRecordComponents())
+                .flatMap(Stream::of)
+                .map(component -> ResolvableType.forMethodReturnType(component.getAccessor()));
+        return Stream.concat(elements, components).flatMap(part -> uncopiedIn(part, seen));
+    }
+
+    /** The state cannot hold a lambda, so the objects of an interface that it has are data. */
+    private boolean isUncopied(Class<?> type) {
+        if (CURSORS.stream().anyMatch(cursor -> cursor.isAssignableFrom(type))) {
+            return true;
+        }
+        return type.isInterface()
+                && !commands.state().isValue(type)
+                && !type.getPackageName().equals("org.reactivestreams")
+                && (type.isAnnotationPresent(FunctionalInterface.class)
+                        || type.getPackageName().equals("kotlin.jvm.functions"));
+    }
+
+    /** Whether a command calls the query, and the beans call it nowhere outside commands and queries. */
+    private boolean isOnlyCalledByCommands(Class<?> bean, Method query) {
+        return commands.files().code(query).anyMatch(commands::runs)
+                && commands.application().beanTypes().stream()
+                        .filter(commands.applicationCode()::contains)
+                        .flatMap(type -> Stream.of(type.getNestMembers()))
+                        .distinct()
+                        .flatMap(type -> callersIn(type, bean, query))
+                        .allMatch(caller -> caller.is(Opcodes.ACC_BRIDGE) || commands.runs(caller) || queries.runs(caller));
+    }
+
+    private Stream<Code> callersIn(Class<?> type, Class<?> bean, Method query) {
+        Set<String> owners = Classes.withSupertypes(bean).map(Type::getInternalName).collect(Collectors.toSet());
+        Predicate<Handle> isQuery = target -> owners.contains(target.getOwner())
+                && (target.getName() + target.getDesc()).equals(Classes.signature(query));
+        return Stream.ofNullable(commands.files().find(Type.getInternalName(type), type))
+                .flatMap(file -> file.methods.stream()
+                        .filter(method -> Instructions.of(method).flatMap(Instructions::targets).anyMatch(isQuery))
+                        .map(method -> commands.files().code(file, method)));
+    }
+}
