@@ -3,7 +3,8 @@ package io.raftify.internal;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Marks a thread that works for an effect. Under overload, the leader gives the commands of such threads a queue of their own.
+ * Marks a thread that works for an effect. Under overload, the leader gives the commands of such threads a queue of their own. An
+ * {@code @Async} method without a result stays on such a thread.
  *
  * @since 0.1.0
  */

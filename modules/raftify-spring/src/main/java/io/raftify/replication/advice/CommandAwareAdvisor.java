@@ -7,14 +7,13 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 
-/** Takes the place of an advisor in one proxy, and runs other advice while a command is applied. */
+/** Takes the place of an advisor in one proxy, and runs one advice while a command is applied, and another for any other call. */
 public final class CommandAwareAdvisor implements PointcutAdvisor {
 
     private final PointcutAdvisor original;
     private final MethodInterceptor advice;
 
-    CommandAwareAdvisor(PointcutAdvisor original, BooleanSupplier inCommand, MethodInterceptor inside) {
-        MethodInterceptor outside = (MethodInterceptor) original.getAdvice();
+    CommandAwareAdvisor(PointcutAdvisor original, BooleanSupplier inCommand, MethodInterceptor inside, MethodInterceptor outside) {
         this.original = original;
         this.advice = call -> (inCommand.getAsBoolean() ? inside : outside).invoke(call);
     }

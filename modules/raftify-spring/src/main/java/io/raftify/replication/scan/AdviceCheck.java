@@ -46,10 +46,11 @@ final class AdviceCheck {
     /** Installs the rules in the bean's proxies, and returns what they leave open. */
     List<Finding> apply(Object bean) {
         Class<?> type = ClassUtils.getUserClass(Proxies.target(bean));
+        Set<Method> replicated = BeanScan.marked(type);
         if (!code.contains(type)) {
+            advice.installOutsideCommands(bean, type, replicated);
             return List.of();
         }
-        Set<Method> replicated = BeanScan.marked(type);
         advice.install(bean, type, replicated);
         List<NestedCall> received = Declarations.levels(type).stream()
                 .flatMap(level -> calls.getOrDefault(level, List.of()).stream())
