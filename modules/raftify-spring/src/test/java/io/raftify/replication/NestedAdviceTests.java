@@ -154,27 +154,27 @@ class NestedAdviceTests {
     void aCommandNeitherReadsNorFillsACacheButEvicts() {
         with(Caching.class, member -> {
             assertThat(member.shop.lateTotal()).isZero();
-            assertThat(member.points.total()).isZero();
+            assertThat(member.helper.total()).isZero();
 
             assertThat(member.shop.buy()).isEqualTo(10);
             assertThat(member.shop.lateTotal()).isEqualTo(10);
-            assertThat(member.points.total()).isZero();
+            assertThat(member.helper.total()).isZero();
 
             member.shop.buyThroughHelper();
-            assertThat(member.points.total()).isEqualTo(11);
+            assertThat(member.helper.total()).isEqualTo(11);
         });
     }
 
     @Test
     void aPutInsideACommandEvicts() {
         with(Caching.class, member -> {
-            assertThat(member.points.total()).isZero();
+            assertThat(member.helper.total()).isZero();
             assertThatThrownBy(member.shop::buyAndRegret).hasMessage("rolled back from 5");
-            assertThat(member.points.total()).isZero();
+            assertThat(member.helper.total()).isZero();
 
             member.points.award(1);
             assertThatThrownBy(member.shop::buyAndRegret).hasMessage("rolled back from 6");
-            assertThat(member.points.total()).isEqualTo(1);
+            assertThat(member.helper.total()).isEqualTo(1);
         });
     }
 
@@ -300,6 +300,11 @@ class NestedAdviceTests {
         @CacheEvict("total")
         public void award() {
             points.award(1);
+        }
+
+        @Cacheable("total")
+        public int total() {
+            return points.total();
         }
 
         @CachePut("total")

@@ -68,7 +68,7 @@ final class CacheUpdates implements MethodInterceptor {
     /** Finds nothing, and evicts instead of putting. A put would hand out an object of the state, or a value that is then rolled back. */
     @SuppressWarnings("serial")
     private CacheInterceptor evictingCopy() {
-        CacheInterceptor copy = new CacheInterceptor() {
+        return configureLike(cache, cache.getCacheOperationSource(), new CacheInterceptor() {
             @Override
             protected Cache.@Nullable ValueWrapper doGet(Cache target, Object key) {
                 return null;
@@ -83,9 +83,14 @@ final class CacheUpdates implements MethodInterceptor {
             protected void doPut(Cache target, Object key, @Nullable Object value) {
                 doEvict(target, key, false);
             }
-        };
+        });
+    }
+
+    /** Gives the copy these operations, and all other settings of the original. */
+    static CacheInterceptor configureLike(
+            CacheInterceptor cache, @Nullable CacheOperationSource operations, CacheInterceptor copy) {
         copy.configure(cache::getErrorHandler, cache::getKeyGenerator, cache::getCacheResolver, null);
-        copy.setCacheOperationSource(cache.getCacheOperationSource());
+        copy.setCacheOperationSource(operations);
         // Spring has no getter for it.
         if (new DirectFieldAccessor(cache).getPropertyValue("beanFactory") instanceof BeanFactory beans) {
             copy.setBeanFactory(beans);
@@ -98,6 +103,10 @@ final class CacheUpdates implements MethodInterceptor {
         CacheOperationSource source = cache.getCacheOperationSource();
         Collection<CacheOperation> operations = source == null ? null : source.getCacheOperations(method, type);
         return operations != null ? operations : List.of();
+    }
+
+    static boolean isCacheable(CacheInterceptor cache, Method method, Class<?> type) {
+        return operations(cache, method, type).stream().anyMatch(CacheableOperation.class::isInstance);
     }
 
     /** A call that runs once, and then repeats its outcome. */

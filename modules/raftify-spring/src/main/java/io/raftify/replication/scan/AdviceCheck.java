@@ -46,7 +46,7 @@ final class AdviceCheck {
     /** Installs the rules in the bean's proxies, and returns what they leave open. */
     List<Finding> apply(Object bean) {
         Class<?> type = ClassUtils.getUserClass(Proxies.target(bean));
-        Set<Method> replicated = BeanScan.marked(type);
+        Set<Method> replicated = commandsAndQueriesOf(type);
         if (!code.contains(type)) {
             advice.installOutsideCommands(bean, type, replicated);
             return List.of();
@@ -65,6 +65,15 @@ final class AdviceCheck {
             received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));
         }
         return findings;
+    }
+
+    /** An imported bean has them in the interface that its class was generated from. */
+    private static Set<Method> commandsAndQueriesOf(Class<?> type) {
+        return ImportedBean.class.isAssignableFrom(type)
+                ? BeanScan.marked(type.getInterfaces()[0]).stream()
+                        .map(method -> Declarations.own(method, type))
+                        .collect(Collectors.toSet())
+                : BeanScan.marked(type);
     }
 
     /** Whether the fields of the class lead to a replicated bean, also through other services. */
