@@ -269,7 +269,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The timer {{ $labels.task }} of {{ $labels.job }} has thrown an exception, and does not run again for that key."
+          summary: "The timer {{ $labels.task }} of {{ $labels.job }} has thrown an exception."
           runbook_url: docs/troubleshooting.md#timers-throw-exceptions
 
       - alert: RaftifyDeadLetters
@@ -278,8 +278,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The effect {{ $labels.task }} of {{ $labels.job }} has dead letters, which wait for an operator."
-          runbook_url: docs/troubleshooting.md#effects-became-dead-letters
+          summary: "The task {{ $labels.task }} of {{ $labels.job }} has dead letters, which wait for an operator."
+          runbook_url: docs/troubleshooting.md#a-task-has-dead-letters
 
       - alert: RaftifyEffectsStuck
         expr: raftify_timers_stuck > 0

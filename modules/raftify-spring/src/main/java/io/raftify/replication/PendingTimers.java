@@ -68,7 +68,8 @@ public final class PendingTimers {
      *
      * @param id the id of an effect's {@link Attempt}
      * @param nextAttempt null for a dead letter
-     * @param lastError a summary of the latest failure, which may quote application data; null if there was none
+     * @param lastError a summary of the latest failure, which may quote application data; null if there was none. For a timer, it
+     *     is the class of the exception
      * @since 0.1.0
      */
     public record RowDetails(
@@ -183,7 +184,7 @@ public final class PendingTimers {
     }
 
     /**
-     * Like {@link #pending}, for the effects that have used up their attempts.
+     * Like {@link #pending}, for the timers that have thrown and the effects that have used up their attempts.
      *
      * @since 0.1.0
      */
@@ -231,10 +232,10 @@ public final class PendingTimers {
     }
 
     /**
-     * Runs an effect that has failed again without its backoff. A dead letter keeps its id, joins the end of the queue and gets all its
-     * attempts back. This and the next four methods are commands, and throw a {@link RaftException} like any other.
+     * Runs a dead letter again, or a failed effect without its backoff. A dead letter keeps its id, joins the end of the queue and gets all
+     * its attempts back. This and the next four methods are commands, and throw a {@link RaftException} like any other.
      *
-     * @return false if the key has no effect that has failed
+     * @return false if the key has no timer or effect that has failed
      * @throws IllegalArgumentException if the task has no handler
      * @since 0.1.0
      */

@@ -220,7 +220,7 @@ class RollbackCheckTests {
             time.advance(Duration.ofHours(2));
             time.awaitTimers();
             assertThat(workshop.notes()).isEmpty();
-            assertThat(workshop.cancelNote(null)).isFalse();
+            assertThat(workshop.cancelNote(null)).as("the dead letter").isTrue();
         }
 
         @Test

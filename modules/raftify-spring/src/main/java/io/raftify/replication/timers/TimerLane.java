@@ -102,8 +102,10 @@ final class TimerLane {
     private void ended(TimerRow row, @Nullable Throwable failure) {
         String task = row.task();
         boolean consumed = false;
+        TimerRow current;
         try {
-            consumed = !row.equals(table.get(task, row.key()));
+            current = table.get(task, row.key());
+            consumed = !row.equals(current);
         } finally {
             if (consumed) {
                 release(row);
@@ -120,10 +122,13 @@ final class TimerLane {
             log.debug("An entry for the task '{}' was not committed, and is retried", task, failure);
         } else if (failure != null) {
             context.counts().failures(task).increment();
+            String action = current != null && current.state().getDead()
+                    ? "It is now a dead letter. Fix the cause below, then run 'raftify timers retry'."
+                    : "It has left no dead letter. Fix the cause below, and schedule the key again unless it is pending.";
             logs.computeIfAbsent(task, name -> new TaskLog())
                     .warn(
                             () -> "The timer '" + task + "' with the key '" + TaskLog.printable(row.key())
-                                    + "' has failed. A handler that throws does not run again for that key; to retry, catch the exception and schedule another timer.",
+                                    + "' has failed. " + action,
                             failure);
         } else if (consumed) {
             context.counts().completed(task).increment();

@@ -108,7 +108,7 @@ class TimersTests {
     }
 
     @Test
-    void schedulingFollowsTheStateAndAnExceptionConsumesTheTimer() {
+    void schedulingFollowsTheStateAndAnExceptionRollsATimerBack() {
         runner.run(context -> {
             Script.run(context, command -> command.schedule("ring", "old", HOUR));
             Script script = Script.with(context, command -> {
