@@ -48,7 +48,11 @@ public final class TimerMetrics {
     public void taskDetails(
             String task, String kind, LongSupplier deadLetters, LongSupplier stuck, LongSupplier recurring) {
         Tags tags = Tags.of("task", task, "kind", kind);
-        gauge("raftify.timers.dead.letters", "Timers that have thrown, and effects that have used up their attempts", tags, deadLetters);
+        gauge(
+                "raftify.timers.dead.letters",
+                "Timers that have thrown, and effects that have used up their attempts",
+                tags,
+                deadLetters);
         gauge("raftify.timers.stuck", "Attempts on this member that still run after their timeout", tags, stuck);
         gauge("raftify.timers.recurring", "1 if the task has a schedule", tags, recurring);
     }

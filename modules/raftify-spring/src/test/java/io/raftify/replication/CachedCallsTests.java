@@ -76,7 +76,8 @@ class CachedCallsTests {
     void otherOperationsAndOtherMethodsKeepTheCache() {
         context(Caching.class, Stock.class).run(context -> {
             Stock stock = context.getBean(Stock.class);
-            Cache labels = Objects.requireNonNull(context.getBean(CacheManager.class).getCache("labels"));
+            Cache labels =
+                    Objects.requireNonNull(context.getBean(CacheManager.class).getCache("labels"));
             assertThat(stock.label("a")).isEqualTo("a");
             assertThat(labels.get("a", String.class)).isEqualTo("a");
 

@@ -36,7 +36,8 @@ final class CallerAdvice {
     /** Null if the advice runs as it is declared. */
     @Nullable MethodInterceptor ruleFor(AdviceKind kind, MethodInterceptor advice, Class<?> type, Set<Method> replicated) {
         return switch (kind) {
-            case ASYNC -> call -> isInEffect() && returnsNothing(call.getMethod()) ? call.proceed() : advice.invoke(call);
+            case ASYNC ->
+                call -> isInEffect() && returnsNothing(call.getMethod()) ? call.proceed() : advice.invoke(call);
             case CACHE -> replicated.isEmpty() ? null : withoutLookups((CacheInterceptor) advice, type, replicated);
             default -> null;
         };

@@ -13,7 +13,8 @@ public final class CommandAwareAdvisor implements PointcutAdvisor {
     private final PointcutAdvisor original;
     private final MethodInterceptor advice;
 
-    CommandAwareAdvisor(PointcutAdvisor original, BooleanSupplier inCommand, MethodInterceptor inside, MethodInterceptor outside) {
+    CommandAwareAdvisor(
+            PointcutAdvisor original, BooleanSupplier inCommand, MethodInterceptor inside, MethodInterceptor outside) {
         this.original = original;
         this.advice = call -> (inCommand.getAsBoolean() ? inside : outside).invoke(call);
     }

@@ -29,14 +29,17 @@ public record TimerAccess(TaskHandlers tasks, AppliedCommands appliedCommands, P
      *
      * @return null for a timer that has fired or failed, was cancelled or is not due, whatever its proposer believed
      */
-    public @Nullable Admitted admit(ReplicatedMethod command, @Nullable Object[] arguments, CommandContext context, int formatLevel) {
+    public @Nullable Admitted admit(
+            ReplicatedMethod command, @Nullable Object[] arguments, CommandContext context, int formatLevel) {
         String task = command.command();
         if (tasks.timer(task) == null) {
             return KEEPS_NO_FAILURE;
         }
         boolean deadLetters = FormatFeature.DEAD_LETTERS_OF_TIMERS.isOn(formatLevel);
         TimerRow row = rowOf(task, arguments);
-        if (row == null || row.due() > context.time().toEpochMilli() || (deadLetters && row.state().getDead())) {
+        if (row == null
+                || row.due() > context.time().toEpochMilli()
+                || (deadLetters && row.state().getDead())) {
             return null;
         }
         tasks.table().replace(row, null);
