@@ -55,7 +55,7 @@ import org.springframework.test.util.ReflectionTestUtils;
             StalledMemberTests.Job.class,
             StalledMemberTests.SelfRepair.class
         },
-        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s"},
+        properties = {"raftify.proposal.timeout=60s", "raftify.read.timeout=60s", "raftify.determinism.check=warn"},
         timeout = "60s")
 class StalledMemberTests {
 

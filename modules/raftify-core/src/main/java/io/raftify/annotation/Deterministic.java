@@ -118,6 +118,13 @@ public @interface Deterministic {
          *
          * @since 0.1.0
          */
-        ATOMIC
+        ATOMIC,
+        /**
+         * An exception of the application can leave a command, and has a field that cannot be serialized. A retry, a client and a caller
+         * on a standby would get another exception.
+         *
+         * @since 0.1.0
+         */
+        EXCEPTION
     }
 }

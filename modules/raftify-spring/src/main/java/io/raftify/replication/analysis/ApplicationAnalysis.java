@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -144,11 +145,21 @@ public final class ApplicationAnalysis {
             if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
                 fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
             }
-            findings.addAll(new RepeatRule(commands).check());
-            findings.addAll(new ViewRule(commands).check());
-            findings.addAll(new QueryResultRule(commands, queries).check());
-            findings.addAll(new ListenerRule(commands).check(beyond));
-            findings.addAll(new TransactionRule(commands).check(ownForm));
+            addFindings(() -> new RepeatRule(commands).check());
+            addFindings(() -> new ViewRule(commands).check());
+            addFindings(() -> new QueryResultRule(commands, queries).check());
+            addFindings(() -> new ListenerRule(commands).check(beyond));
+            addFindings(() -> new TransactionRule(commands).check(ownForm));
+            addFindings(() -> new ExceptionRule(commands).check());
+        } catch (RuntimeException | LinkageError unreadable) {
+            unread.add(Collaborators.describe(unreadable));
+        }
+    }
+
+    /** A class that one rule cannot read must not switch the others off. */
+    private void addFindings(Supplier<List<Finding>> rule) {
+        try {
+            findings.addAll(rule.get());
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));
         }

@@ -62,6 +62,7 @@ final class Summaries {
     private final StateWrites writes;
     private final Failures failures;
     private final Callbacks callbacks;
+    private final Predicate<Class<?>> keptTypes;
 
     private final List<Invocation> roots = new ArrayList<>();
     private final Map<Invocation, Summary> latest = new HashMap<>();
@@ -79,6 +80,12 @@ final class Summaries {
     private boolean changed;
 
     Summaries(Reach reach, StateWrites writes, Collection<Signature> commands) {
+        this(reach, writes, commands, type -> false);
+    }
+
+    /** @param keptTypes the classes of exceptions that no summary replaces by a superclass */
+    Summaries(Reach reach, StateWrites writes, Collection<Signature> commands, Predicate<Class<?>> keptTypes) {
+        this.keptTypes = keptTypes;
         this.reach = reach;
         this.writes = writes;
         this.failures = new Failures(reach);
@@ -141,7 +148,7 @@ final class Summaries {
         running.add(invocation);
         Map<AbstractInsnNode, Summary> steps = completeSteps.computeIfAbsent(invocation, none -> new HashMap<>());
         Summary summary = ControlFlow.of(reach, invocation.method(), site -> stepAt(site, invocation, steps))
-                .withFewTypes();
+                .withFewTypes(keptTypes);
         running.remove(invocation);
         if (provisionalUses == usesBefore) {
             complete.add(invocation);

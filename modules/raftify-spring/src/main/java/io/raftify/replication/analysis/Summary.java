@@ -167,12 +167,14 @@ record Summary(Map<Ending, Lines> endings) {
     }
 
     /** Replaces the classes of too many exceptions by their superclasses, which keeps the summaries of a large application small. */
-    Summary withFewTypes() {
+    Summary withFewTypes(Predicate<Class<?>> kept) {
         if (endings.size() <= MAX_TYPES || failuresOnPurpose().distinct().count() <= MAX_TYPES) {
             return this;
         }
-        return map(ending -> new Ending(
-                ending.written(), ending.failure() != null ? ending.failure().widened() : null, ending.result()));
+        return map(
+                ending -> ending.failure() == null || kept.test(ending.failure().type())
+                        ? ending
+                        : new Ending(ending.written(), ending.failure().widened(), ending.result()));
     }
 
     Summary filter(Predicate<Ending> kept) {

@@ -1,4 +1,4 @@
-/** Serializes the arguments and results of commands, and upcasts the arguments of earlier versions. */
+/** Serializes the arguments, results and exception fields of commands, and upcasts the arguments of earlier versions. */
 @NullMarked
 package io.raftify.replication.codec;
 

@@ -62,9 +62,7 @@ public final class BusinessExceptions {
                 builder.setMessageUtf16(ByteString.copyFrom(utf16(shortened)));
             }
         }
-        return thrown instanceof Exception && ExceptionFields.areWrittenAt(thrown.getClass(), formatLevel)
-                ? builder.putAllFields(ExceptionFields.write(thrown, formatLevel))
-                : builder;
+        return thrown instanceof Exception ? builder.putAllFields(ExceptionFields.write(thrown, formatLevel)) : builder;
     }
 
     /**

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The check of nested atomic commands only gives advice, so its failure must change nothing else. */
+/** The check of nested atomic commands can fail by itself, which must change nothing else. */
 @NullMarked
 @ExtendWith(OutputCaptureExtension.class)
 class FailedAtomicCheckTests {
@@ -32,7 +32,7 @@ class FailedAtomicCheckTests {
         context().run(context -> {
             Codecs codecs = new Codecs(new CborCommandCodec(new CborFormat()), List.of());
             Application.Bean bean =
-                    new Application.Bean(Idle.class, new Idle(), new UnreadableAtomicity(), Set.of(), Set.of());
+                    new Application.Bean(Idle.class, new Idle(), new UnreadableAtomicity(), Map.of(), Set.of(), Set.of());
             ApplicationAnalysis analysis = new ApplicationAnalysis(new ClassFiles(), StreamedState.class);
 
             analysis.follow(new ContextObjects(context.getBeanFactory(), List.of(bean), codecs));
@@ -45,8 +45,10 @@ class FailedAtomicCheckTests {
 
     static final class Idle {}
 
-    /** The other checks read only the keys. */
+    /** The check of atomic commands is the first that reads the entries. */
     private static final class UnreadableAtomicity extends AbstractMap<Method, Atomicity> {
+
+        private boolean hasFailed;
 
         @Override
         public Set<Method> keySet() {
@@ -55,6 +57,10 @@ class FailedAtomicCheckTests {
 
         @Override
         public Set<Map.Entry<Method, Atomicity>> entrySet() {
+            if (hasFailed) {
+                return Set.of();
+            }
+            hasFailed = true;
             throw new NoClassDefFoundError("an optional library");
         }
     }

@@ -1,6 +1,6 @@
-package io.raftify.replication.outcome;
+package io.raftify.replication.codec;
 
-import io.raftify.replication.outcome.ExceptionFields.StandIn;
+import io.raftify.replication.codec.ExceptionForm.StandIn;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.util.ArrayList;
