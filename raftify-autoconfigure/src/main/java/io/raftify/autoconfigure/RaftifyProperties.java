@@ -112,7 +112,7 @@ record RaftifyProperties(
             @DefaultValue("1m") Duration scanInterval) {}
 
     /**
-     * @param discard Removed fields whose stored data is to be deleted: 'bean.field', 'Class.field' for a field of a value, or
+     * @param discard Fields whose stored data a removal may delete, or an edited constructor may change: 'bean.field', 'Class.field' for a field of a value, or
      *     'bean' for streamed state.
      */
     record State(@DefaultValue Set<String> discard) {}

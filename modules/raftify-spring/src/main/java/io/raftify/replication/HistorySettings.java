@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory where the member records what its commands produced; null to record nothing
  * @param acceptThrough the last log index at which a replay may differ from the record; 0 for none
- * @param discard the fields whose stored data may be deleted: {@code bean.field}, {@code Class.field} for a field of a
+ * @param discard the fields whose stored data may be deleted, or changed by an edited constructor: {@code bean.field}, {@code Class.field} for a field of a
  *     value, or {@code bean} for streamed state
  * @param shutdownTimeout how long a graceful shutdown waits for its snapshot; zero to write none
  */

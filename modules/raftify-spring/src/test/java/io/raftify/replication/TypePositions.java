@@ -370,6 +370,9 @@ public final class TypePositions {
                 if (!replacement.unclaimed().isEmpty()) {
                     throw new Refused(NAME + " loses a field");
                 }
+                if (!replacement.changedComponents().isEmpty()) {
+                    throw new Refused(NAME + " changes " + replacement.changedComponents());
+                }
                 replacement.putInPlace();
             } catch (IOException unfit) {
                 throw new Refused(unfit.getMessage());

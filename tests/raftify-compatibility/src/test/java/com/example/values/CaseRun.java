@@ -7,6 +7,7 @@ import com.example.values.Observation.Step;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -129,8 +130,33 @@ final class CaseRun {
     /** Returns the bytes without the random id in the name of a table, and without the hash that covers it. */
     private String takeSnapshot() throws IOException {
         snapshot = pair.leader().snapshot();
-        return new String(snapshot, 0, snapshot.length - SNAPSHOT_HASH_BYTES, ISO_8859_1)
+        return withoutConstructors(new String(snapshot, 0, snapshot.length - SNAPSHOT_HASH_BYTES, ISO_8859_1))
                 .replaceAll("map\\.[0-9a-f]{16}\\.", "map.id.");
+    }
+
+    /** The last release ignores this note among the former names of the first field, and writes none. */
+    private static String withoutConstructors(String image) {
+        int note = image.indexOf("<constructors>") - Integer.BYTES;
+        if (note < 0) {
+            return image;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(image.getBytes(ISO_8859_1));
+        bytes.position(3 * Integer.BYTES);
+        while (bytes.get() != 'F') {
+            skipText(bytes);
+        }
+        // The bean, the field and the type precede the number of names.
+        for (int i = 0; i < 3; i++) {
+            skipText(bytes);
+        }
+        bytes.putInt(bytes.position(), bytes.getInt(bytes.position()) - 1);
+        String counted = new String(bytes.array(), ISO_8859_1);
+        return counted.substring(0, note) + counted.substring(note + Integer.BYTES + bytes.getInt(note));
+    }
+
+    private static void skipText(ByteBuffer bytes) {
+        int length = bytes.getInt();
+        bytes.position(bytes.position() + length);
     }
 
     private String restore() throws IOException {

@@ -2,6 +2,7 @@ package io.raftify.replication.graph;
 
 import io.raftify.replication.bytecode.InitialValue;
 import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.exact.ChangedComponents;
 import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.encoding.exact.RecordChecks;
 import io.raftify.replication.encoding.exact.ValueChecks;
@@ -136,6 +137,12 @@ final class Blueprint {
             fill(created, values);
             return created;
         }
+        ChangedComponents.Stored watch = ChangedComponents.watch(type);
+        for (int i = 0; watch != null && i < values.length; i++) {
+            if (values[i] != NOT_WRITTEN) {
+                watch.add(parts.get(i).ofObject(), values[i]);
+            }
+        }
         if (missing != null) {
             missing.complete(values);
         }
@@ -146,6 +153,9 @@ final class Blueprint {
         }
         Object record = create(Objects.requireNonNull(constructor, "every record has one"), values);
         RecordChecks.afterReading(record, values);
+        if (watch != null) {
+            watch.compareWith(record);
+        }
         return record;
     }
 

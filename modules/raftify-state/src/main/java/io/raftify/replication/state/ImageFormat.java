@@ -15,6 +15,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The persistent format of a state image. Numbers are big-endian; a text is its length in bytes, as an int, and its UTF-8.
@@ -99,14 +100,21 @@ final class ImageFormat {
         /** Likewise, followed by the classes of the large types in all fields. */
         static final String CLASSES = "<classes>";
 
+        /** Likewise, followed by the {@code ConstructorVersions} of all fields. Releases up to preview 11 write none. */
+        static final String CONSTRUCTORS = "<constructors>";
+
         /** The list of {@link #CLASSES} in an image; empty if it has none. */
         static String classesIn(List<Entry> entries) {
+            return noteIn(entries, CLASSES).orElse("");
+        }
+
+        /** What follows the first note of this kind. */
+        static Optional<String> noteIn(List<Entry> entries, String kind) {
             return entries.stream()
                     .flatMap(entry -> entry.formerly.stream())
-                    .filter(note -> note.startsWith(CLASSES))
-                    .map(note -> note.substring(CLASSES.length()))
-                    .findFirst()
-                    .orElse("");
+                    .filter(note -> note.startsWith(kind))
+                    .map(note -> note.substring(kind.length()))
+                    .findFirst();
         }
     }
 

@@ -61,7 +61,8 @@ public final class StateImage {
      * @throws UnwritableStateException if a field holds what cannot be read back as it is
      */
     public StateSnapshot capture() {
-        List<Section> sections = sections();
+        // Only snapshots have library parts. The first command carries another image, whose bytes members compare.
+        List<Section> sections = sections(!own.isEmpty());
         return isStreamed() || !state.graphs().mayRefuse()
                 ? out -> ImageFormat.write(sections, out)
                 : out -> writeWhatCanBeRead(sections, out);
@@ -69,7 +70,7 @@ public final class StateImage {
 
     /** As {@link #capture()}, for an image that no restart depends on: it is not read back. */
     public StateSnapshot captureUnverified() {
-        List<Section> sections = sections();
+        List<Section> sections = sections(true);
         return out -> ImageFormat.write(sections, out);
     }
 
@@ -79,7 +80,7 @@ public final class StateImage {
                 .anyMatch(bean -> bean.streamed() != null && !bean.streamed().isBounded());
     }
 
-    private List<Section> sections() {
+    private List<Section> sections(boolean recordsConstructors) {
         List<Section> sections = new ArrayList<>();
         Map<StateField, Content> inTables = tableReferences();
         StateGraphs.Captured graph = StateField.capture(
@@ -100,6 +101,9 @@ public final class StateImage {
                 List<String> formerly = new ArrayList<>(field.formerly());
                 if (!own.isEmpty() && root == 0) {
                     formerly.addAll(state.typeNotes());
+                }
+                if (recordsConstructors && root == 0) {
+                    formerly.add(Entry.CONSTRUCTORS + state.constructors().text());
                 }
                 // Only snapshots have library parts; a copy for a rollback never meets another version.
                 if (!own.isEmpty() && field.hasInitialValue(graph.sizeOf(root))) {
@@ -214,6 +218,11 @@ public final class StateImage {
         default List<UnclaimedData> unclaimed() {
             return List.of();
         }
+
+        /** The components whose stored values an edited constructor has changed, as {@code Class.field}. */
+        default Set<String> changedComponents() {
+            return Set.of();
+        }
     }
 
     /**
@@ -255,6 +264,11 @@ public final class StateImage {
             @Override
             public List<UnclaimedData> unclaimed() {
                 return image.unclaimed();
+            }
+
+            @Override
+            public Set<String> changedComponents() {
+                return image.changedComponents();
             }
 
             @Override

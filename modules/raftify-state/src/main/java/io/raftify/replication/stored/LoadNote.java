@@ -8,18 +8,24 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of checking or loading a map at startup, which saves the next start from the same snapshot that work.
  *
  * @param skipped see {@link io.raftify.replication.encoding.format.UnknownFields#skipped()}
+ * @param changed see {@link io.raftify.replication.encoding.exact.ChangedComponents#names()}
  */
-record LoadNote(String table, Totals totals, long rejected, Map<String, Boolean> skipped) {
+record LoadNote(String table, Totals totals, long rejected, Map<String, Boolean> skipped, Set<String> changed) {
 
-    LoadNote(MapTable result, Map<String, Boolean> skipped) {
-        this(result.name(), result.totals(), result.rejected(), skipped);
+    /** A changed component is written as a skipped field without data, which older releases ignore, with this after its name. */
+    private static final String CHANGED = "=changed";
+
+    LoadNote(MapTable result, Map<String, Boolean> skipped, Set<String> changed) {
+        this(result.name(), result.totals(), result.rejected(), skipped, changed);
     }
 
     static @Nullable LoadNote recall(StateTables tables, String name) {
@@ -28,9 +34,16 @@ record LoadNote(String table, Totals totals, long rejected, Map<String, Boolean>
             return null;
         }
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(note))) {
-            LoadNote read = new LoadNote(in.readUTF(), Totals.read(in), in.readLong(), new HashMap<>());
+            LoadNote read =
+                    new LoadNote(in.readUTF(), Totals.read(in), in.readLong(), new HashMap<>(), new HashSet<>());
             while (in.available() > 0) {
-                read.skipped.put(in.readUTF(), in.readBoolean());
+                String field = in.readUTF();
+                boolean heldData = in.readBoolean();
+                if (field.endsWith(CHANGED)) {
+                    read.changed.add(field.replace(CHANGED, ""));
+                } else {
+                    read.skipped.put(field, heldData);
+                }
             }
             return read;
         } catch (IOException ofAnotherRelease) {
@@ -50,6 +63,10 @@ record LoadNote(String table, Totals totals, long rejected, Map<String, Boolean>
             for (Map.Entry<String, Boolean> field : skipped.entrySet()) {
                 out.writeUTF(field.getKey());
                 out.writeBoolean(field.getValue());
+            }
+            for (String component : changed) {
+                out.writeUTF(component + CHANGED);
+                out.writeBoolean(false);
             }
         } catch (IOException nameTooLong) {
             throw new UncheckedIOException(nameTooLong);

@@ -87,6 +87,11 @@ public final class Constants {
         return !fieldsFor(type).isEmpty();
     }
 
+    /** Whether the stored objects of a class follow the edits of its constants, as those of an enum do. */
+    public static boolean followsEdits(Class<?> type) {
+        return type.isEnum() || (areDeclaredFor(type) && of(type).areEnumLike());
+    }
+
     private static List<Field> fieldsFor(Class<?> type) {
         if (ClassModel.isJdk(type) || ValueType.of(type).kind() != ValueType.Kind.CLASS || KotlinTypes.isObject(type)) {
             return List.of();

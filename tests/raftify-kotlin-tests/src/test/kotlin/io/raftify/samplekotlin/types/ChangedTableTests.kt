@@ -46,6 +46,10 @@ class ChangedTableTests {
 
     data class Unsigned(val owner: UInt, val friends: List<Int>)
 
+    class Rounded(owner: Int, val friends: List<Int>) {
+        val owner = owner.coerceAtLeast(0)
+    }
+
     abstract class Pets<K : Any, V : Any> {
         @ReplicatedState
         private val pets = StoredMap.create<K, V>()
@@ -68,6 +72,8 @@ class ChangedTableTests {
 
     open class UnsignedPets : Pets<Int, Unsigned>()
 
+    open class RoundedPets : Pets<Int, Rounded>()
+
     @Test
     fun `rows are rejected, wrapped and checked`(cluster: RaftCluster) {
         val member = cluster.nodes().single()
@@ -86,6 +92,8 @@ class ChangedTableTests {
 
         assertThat(catchThrowable { deploy(UnsignedPets::class.java) }?.messages())
             .contains("Unsigned.owner was stored as a plain value")
+        assertThat(catchThrowable { deploy(RoundedPets::class.java) }?.messages())
+            .contains("raftify.state.discard=Rounded.owner")
         with(deploy(LaxPets::class.java)) {
             assertThat(get(Key(1))).isEqualTo(Lax(Id(1), listOf(Id(2))))
             // Without a new entry, the member would not write a new snapshot.

@@ -143,8 +143,11 @@ class StructureChangeTests {
 
     @Test
     void editedConstructorStillRunsOnConvertedComponents() throws Refused {
-        assertThat(convert(new Box<>(1.25), type(Box.class, Double.class), type(Rounded.class)))
-                .isEqualTo(new Rounded(new BigDecimal("1.2"), "EUR"));
+        assertThat(convert(new Box<>(1.5), type(Box.class, Double.class), type(Rounded.class)))
+                .isEqualTo(new Rounded(new BigDecimal("1.5"), "EUR"));
+        assertThatExceptionOfType(Refused.class)
+                .isThrownBy(() -> convert(new Box<>(1.25), type(Box.class, Double.class), type(Rounded.class)))
+                .withMessageContaining("Rounded.value");
     }
 
     @Test

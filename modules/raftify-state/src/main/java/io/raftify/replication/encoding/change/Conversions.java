@@ -35,7 +35,7 @@ import tools.jackson.databind.node.StringNode;
 /**
  * Deserializes data that another type may have serialized, and rejects whatever the new type would change. Each scalar and map key is
  * converted, serialized again and compared by {@link SameScalar}, and no set or map may lose an element. Scalars are checked one by one
- * because a record's constructor may change them on purpose. {@link UnknownFields} reports removed fields. Thread-safe.
+ * because {@code ChangedComponents} reports what a constructor changes. {@link UnknownFields} reports removed fields. Thread-safe.
  */
 @NullMarked
 public final class Conversions {

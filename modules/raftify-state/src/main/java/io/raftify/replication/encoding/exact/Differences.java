@@ -57,6 +57,9 @@ final class Differences {
 
     private final boolean anyOrder;
 
+    /** Whether only a loss counts: a filled null, trailing zeros and the order of a set or map do not. */
+    private boolean onlyLosses;
+
     private @Nullable Losses losses;
 
     /** Positive where a second visit is no second reference: in a stored form, and while elements are matched in any order. */
@@ -70,6 +73,13 @@ final class Differences {
     static @Nullable String between(@Nullable Object original, @Nullable Object copy) {
         Difference first = new Differences(false).compare(original, copy, null);
         return first == null ? null : first.clause();
+    }
+
+    /** Whether what a constructor has made of a stored value no longer says the same. */
+    static boolean losesSomething(Object stored, @Nullable Object kept) {
+        Differences search = new Differences(false);
+        search.onlyLosses = true;
+        return search.compare(stored, kept, null) != null;
     }
 
     /** Also looks for what a tree does not hold. */
@@ -117,6 +127,9 @@ final class Differences {
         if (original == copy || (original == null && isEmptyOptional(copy))) {
             return null;
         }
+        if (onlyLosses && (original == null || isEmptyOptional(original) || isSameDecimal(original, copy))) {
+            return null;
+        }
         if (original == null || copy == null) {
             return other(changed(original, in));
         }
@@ -157,7 +170,7 @@ final class Differences {
                 && Comparators.isSorted(copy)
                 && Comparators.ignoresCase(original)
                 && !Comparators.ignoresCase(copy);
-        if (losesCase || (!anyOrder && losesComparator(original, copy))) {
+        if (losesCase || (!anyOrder && !onlyLosses && losesComparator(original, copy))) {
             return reordered(original instanceof Map<?, ?> ? "a map" : "a collection", in);
         }
         if (original instanceof Collection<?> one && copy instanceof Collection<?> other) {
@@ -167,6 +180,10 @@ final class Differences {
             return compareEntries(one, other, in);
         }
         return original.getClass() == copy.getClass() ? compareFields(original, copy) : other(changed(original, in));
+    }
+
+    private static boolean isSameDecimal(Object original, @Nullable Object copy) {
+        return original instanceof BigDecimal one && copy instanceof BigDecimal other && one.compareTo(other) == 0;
     }
 
     private @Nullable Difference compareFields(Object original, Object copy) {
@@ -231,7 +248,7 @@ final class Differences {
         if (inOrder == null || !haveSameElements(original, copy)) {
             return inOrder;
         }
-        return anyOrder || (copy instanceof Set<?> && !(copy instanceof SortedSet<?>))
+        return anyOrder || (copy instanceof Set<?> && (onlyLosses || !(copy instanceof SortedSet<?>)))
                 ? null
                 : reordered("a collection", in);
     }
@@ -327,7 +344,7 @@ final class Differences {
             String type = key == null ? "null" : key.getClass().getSimpleName();
             return other(describe("a " + type + " key of a map", in) + " would become another key; use String keys");
         }
-        if (!anyOrder && copy instanceof SortedMap<?, ?>) {
+        if (!anyOrder && !onlyLosses && copy instanceof SortedMap<?, ?>) {
             return reordered("a map", in);
         }
         return haveSameElements(pairs(original), pairs(copy))
@@ -347,7 +364,7 @@ final class Differences {
     private record Pair(@Nullable Object key, @Nullable Object value) {}
 
     /** A priority queue does not iterate in the order in which it is polled. */
-    private static Collection<?> asPolled(Collection<?> elements) {
+    static Collection<?> asPolled(Collection<?> elements) {
         if (!(elements instanceof PriorityQueue<?> || elements instanceof PriorityBlockingQueue<?>)) {
             return elements;
         }

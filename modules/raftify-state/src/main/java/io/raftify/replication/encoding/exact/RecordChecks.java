@@ -4,7 +4,9 @@ import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -73,7 +75,7 @@ public final class RecordChecks {
         }
     }
 
-    /** Applies {@link #afterReading} to every record that a mapper deserializes. */
+    /** Applies {@link #afterReading} to every record that a mapper deserializes, and reports {@link ChangedComponents}. */
     public static JacksonModule module() {
         return new SimpleModule("raftify-records").setDeserializerModifier(new CheckedRecords());
     }
@@ -135,7 +137,8 @@ public final class RecordChecks {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription.Supplier description, BeanDeserializerBuilder builder) {
-            if (description.getBeanClass().isRecord()) {
+            if (description.getBeanClass().isRecord()
+                    || builder.getValueInstantiator().canCreateFromObjectWith()) {
                 builder.setValueInstantiator(new Checked(builder.getValueInstantiator()));
             }
             return builder;
@@ -157,14 +160,46 @@ public final class RecordChecks {
         @Override
         public Object createFromObjectWith(
                 DeserializationContext context, SettableBeanProperty[] properties, PropertyValueBuffer buffer) {
-            return createFromObjectWith(context, buffer.getParameters(context, properties));
+            ChangedComponents.Stored watch = ChangedComponents.watch(getValueClass());
+            if (watch == null) {
+                return create(context, buffer.getParameters(context, properties));
+            }
+            // The buffer fills in the arguments that were not stored.
+            List<SettableBeanProperty> stored =
+                    Stream.of(properties).filter(buffer::hasParameter).toList();
+            return create(context, buffer.getParameters(context, properties), stored, watch);
         }
 
         @Override
         public Object createFromObjectWith(DeserializationContext context, @Nullable Object[] stored) {
-            Object record = delegate().createFromObjectWith(context, stored);
-            afterReading(record, stored);
-            return record;
+            ChangedComponents.Stored watch = ChangedComponents.watch(getValueClass());
+            return watch == null
+                    ? create(context, stored)
+                    : create(context, stored, List.of(getFromObjectArguments(context.getConfig())), watch);
+        }
+
+        private Object create(
+                DeserializationContext context,
+                @Nullable Object[] arguments,
+                List<SettableBeanProperty> stored,
+                ChangedComponents.Stored watch) {
+            for (Field field : ClassModel.of(getValueClass()).accessibleTreeFields()) {
+                String name = ClassModel.storedName(field);
+                stored.stream()
+                        .filter(parameter -> parameter.getName().equals(name))
+                        .forEach(parameter -> watch.add(field, arguments[parameter.getCreatorIndex()]));
+            }
+            Object created = create(context, arguments);
+            watch.compareWith(created);
+            return created;
+        }
+
+        private Object create(DeserializationContext context, @Nullable Object[] arguments) {
+            Object created = delegate().createFromObjectWith(context, arguments);
+            if (created instanceof Record) {
+                afterReading(created, arguments);
+            }
+            return created;
         }
     }
 }

@@ -43,6 +43,10 @@ final class RecordConstructor {
                 .anyMatch(container -> declared.isAssignableFrom(container) || container.isAssignableFrom(declared));
     }
 
+    boolean onlyAssignsOrCopies() {
+        return onlyAssignsOrCopies;
+    }
+
     /** A constructor may replace a null by a default. Its copy of a set or a map can join keys that a comparator tells apart. */
     boolean certainlyKeeps(@Nullable Object[] arguments) {
         if (!onlyAssignsOrCopies || arguments.length != canBeSetOrMap.length) {

@@ -5,6 +5,7 @@
  * {@code InexactValues} reports accepted losses; {@code ValueChecksum} compares values between JVMs; {@code ConvertedValues} runs converters.
  *
  * <p>A comparison returns {@code Losses}, which have a {@code LossReason}. A serialized value has {@code ConstantTags}, which a copy must keep.
+ * A snapshot records its {@code ConstructorVersions}, and reading it with other constructors yields {@code ChangedComponents}.
  */
 @NullMarked
 package io.raftify.replication.encoding.exact;
