@@ -217,6 +217,24 @@ public final class ClassCode {
                 .anyMatch(ClassCode::isFluentMutator);
     }
 
+    /** Whether an instance method of this name can return its first argument. False without a readable class file. */
+    public static boolean returnsItsArgument(Class<?> type, String method) {
+        return Classes.hierarchy(type)
+                .flatMap(ClassFileReader::readableMethods)
+                .filter(each -> each.name.equals(method) && (each.access & Opcodes.ACC_STATIC) == 0)
+                .flatMap(Instructions::of)
+                .anyMatch(ClassCode::isReturnOfFirstArgument);
+    }
+
+    private static boolean isReturnOfFirstArgument(AbstractInsnNode instruction) {
+        if (instruction.getOpcode() != Opcodes.ARETURN) {
+            return false;
+        }
+        AbstractInsnNode source = instruction.getPrevious();
+        source = source.getOpcode() == Opcodes.CHECKCAST ? source.getPrevious() : source;
+        return source instanceof VarInsnNode load && load.var == 1;
+    }
+
     private static boolean isFluentMutator(MethodNode method) {
         boolean returnsThis = false;
         boolean changes = false;

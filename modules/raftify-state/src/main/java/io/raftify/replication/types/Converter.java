@@ -180,6 +180,11 @@ public final class Converter {
         return code;
     }
 
+    /** Whether its code can return the value as its own stored form. */
+    public boolean returnsTheValue() {
+        return ClassCode.returnsItsArgument(code.getClass(), "toStored");
+    }
+
     /** What to do about values that were stored under another name, as a clause. */
     public String adviceAfterEdit(String stored) {
         return "restore its code, or, if stored values still mean the same, mark it @Formerly(\"" + stored.substring(1)

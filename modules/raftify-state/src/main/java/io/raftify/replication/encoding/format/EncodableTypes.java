@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -123,11 +124,7 @@ final class EncodableTypes {
                 ? general
                 : switch (type.kind()) {
                     case SCALAR, ARRAY, OPTIONAL -> null;
-                    case CONVERTED ->
-                        type.content().kind() == Kind.CONVERTED
-                                ? "the converter " + Converter.of(raw) + " stores " + name(type)
-                                        + " as a type that needs a converter itself; use a string, a number or a record"
-                                : null;
+                    case CONVERTED -> converterProblem(type);
                     case ENUM -> ClassModel.conflictOfStoredNames(raw);
                     case COLLECTION, MAP -> containerProblem(type, raw);
                     case SEALED -> SealedTypes.problemWith(type.resolvable());
@@ -135,6 +132,19 @@ final class EncodableTypes {
                     case RECORD, CLASS, OPAQUE ->
                         ofState && KotlinTypes.isObject(raw) ? KotlinRefusals.ofState(raw) : classProblem(type, raw);
                 };
+    }
+
+    private static @Nullable String converterProblem(ValueType type) {
+        Converter converter = Objects.requireNonNull(Converter.of(type.raw()));
+        if (type.content().kind() == Kind.CONVERTED) {
+            return "the converter " + converter + " stores " + name(type)
+                    + " as a type that needs a converter itself; use a string, a number or a record";
+        }
+        // A collection or a concrete class can be copied instead.
+        return type.content().kind() == Kind.SEALED && converter.returnsTheValue()
+                ? "the converter " + converter + " returns the value itself as a " + name(type.content())
+                        + ", which would be converted again; use a string, a number or a record"
+                : null;
     }
 
     private static @Nullable String gapProblem(ValueType type) {
