@@ -7,6 +7,8 @@ import io.raftify.replication.graph.StateGraphs;
 import io.raftify.replication.stored.RangeMap;
 import io.raftify.replication.stored.StoredMaps;
 import io.raftify.replication.stored.UnfitMapException;
+import io.raftify.replication.types.ValueType;
+import io.raftify.replication.types.kotlin.KotlinPlaces;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -48,6 +50,9 @@ final class StateCheck {
                             "The field '" + field.getName()
                                     + "', marked @ReplicatedState, cannot be restored as it was: " + circle + ".",
                             "Make the record a class, or let one of the two hold the other's id.");
+                }
+                if (problems.size() == before) {
+                    requireKotlinTypes(field, checked);
                 }
             } catch (UnfitStateException unfit) {
                 problems.add(unfit);
@@ -104,6 +109,17 @@ final class StateCheck {
             encodable(what, state.valueType());
         }
         return state;
+    }
+
+    private void requireKotlinTypes(Field field, StateField state) {
+        // A stored map holds no null, so only what is in it counts.
+        for (ValueType held : state.stored() != null ? state.model().partTypes() : List.of(state.model())) {
+            KotlinPlaces.problemWith(held, field.getDeclaringClass()).ifPresent(problem -> {
+                throw refused(
+                        "The field '" + field.getName() + "', marked @ReplicatedState, " + problem + ".",
+                        KotlinPlaces.REMEDY);
+            });
+        }
     }
 
     private void bind(String what, StateField state, RangeMap<?, ?> map) {
