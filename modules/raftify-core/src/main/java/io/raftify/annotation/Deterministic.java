@@ -119,12 +119,21 @@ public @interface Deterministic {
          * @since 0.1.0
          */
         ATOMIC,
+
         /**
          * An exception of the application can leave a command, and has a field that cannot be serialized. A retry, a client and a caller
          * on a standby would get another exception.
          *
          * @since 0.1.0
          */
-        EXCEPTION
+        EXCEPTION,
+
+        /**
+         * An entity in the state relies on JPA: it has {@code @Version}, a unique column, {@code mappedBy}, a {@code @Transient} field or
+         * domain events.
+         *
+         * @since 0.1.0
+         */
+        JPA
     }
 }

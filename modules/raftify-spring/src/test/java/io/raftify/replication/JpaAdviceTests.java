@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The start names what a model from JPA loses, and still succeeds. */
+/** The start names what else a model from JPA loses, and still succeeds. */
 @NullMarked
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
@@ -51,16 +51,13 @@ class JpaAdviceTests {
     @Test
     void eachAnnotationThatLosesItsBehaviorIsNamedOnce(CapturedOutput output) throws IOException {
         String log = start(REPOSITORIES + """
-                @#MappedSuperclass static class Base { @#Id @#GeneratedValue Long id; @#Version int version; @#PrePersist void stamp() {} }
-                @#Entity @#Table(indexes = @#Index(columnList = "name", unique = true)) static class Author extends Base {
-                    @#OneToMany(mappedBy = "author") List<Book> books;
+                @#MappedSuperclass static class Base { @#Id @#GeneratedValue Long id; @#PrePersist void stamp() {} }
+                @#Entity static class Author extends Base {
                     @#Column(name = "full_name", length = 80) String name;
-                    @#Transient int shown;
                     @#Transient int getRank() { return 1; }
                 }
                 @#Entity static class Book extends Base {
                     @#ManyToOne(cascade = jakarta.persistence.CascadeType.ALL) Author author;
-                    @#Column(unique = true) String isbn;
                     @#Column(nullable = false) String title;
                     @#ElementCollection @#OrderBy List<String> tags;
                 }
@@ -68,32 +65,26 @@ class JpaAdviceTests {
 
         assertThat(log)
                 .containsSubsequence(
-                        "Author.books is the inverse side",
                         "Book.author refers to an entity",
                         "no foreign key",
                         "migration script",
-                        "Base.version has @Version",
                         "Base.id has a generated value",
-                        "Author has a unique constraint",
-                        "also Book.isbn",
                         "Base.stamp() has a lifecycle callback",
                         "Book.author has a cascade",
                         "Book.tags is sorted",
-                        "Author.shown has @Transient",
                         "Book.title has a not-null constraint")
-                .containsOnlyOnce("Author.books")
-                .containsOnlyOnce("Base.version")
+                .containsOnlyOnce("Base.id")
                 .doesNotContain("Author.name", "getRank");
     }
 
     @Test
-    void theAdviceForAnOwnedPartIsToFillItsFields(CapturedOutput output) throws IOException {
+    void aSharedIdIsNoGeneratedValue(CapturedOutput output) throws IOException {
         assertThat(start(REPOSITORIES + """
-                @#Entity static class Author { @#Id long id; @#OneToOne(mappedBy = "author") Profile profile; }
+                @#Entity static class Author { @#Id long id; @#OneToOne Profile profile; }
                 @#Entity static class Profile { @#Id long id; @#MapsId @#OneToOne Author author; }
                 @#Entity static class Book { @#Id long id; }
                 """, output, true))
-                .contains("If they are parts of this entity, fill the field", "Profile.author has @MapsId")
+                .contains("Profile.author has @MapsId")
                 .doesNotContain("has a generated value");
     }
 

@@ -2,6 +2,9 @@ package io.raftify.replication.scan;
 
 import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.replication.analysis.Finding;
+import io.raftify.replication.analysis.Reviews;
+import io.raftify.replication.bytecode.ClassFileReader;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.support.Declarations;
 import io.raftify.replication.types.ValueType;
@@ -32,8 +35,8 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Advises on a model that still relies on JPA: on annotations whose behavior is gone, and on references between the entities of
- * repositories. Such code may well be right, so this check never fails a start.
+ * Checks a model that still relies on JPA. A {@link JpaReliance} is a finding. Other annotations whose behavior is gone, and references
+ * between the entities of repositories, only get advice, because such code may well be right.
  */
 @NullMarked
 final class JpaCheck {
@@ -41,17 +44,12 @@ final class JpaCheck {
     private static final Logger log = LoggerFactory.getLogger(JpaCheck.class);
 
     private static final int MAX_NAMES = 50;
-    private static final Pattern MAPPING = Pattern.compile(
-            "(jakarta|javax)\\.persistence|org\\.(hibernate\\.annotations|springframework\\.data\\.annotation)");
 
     private static final String KEEP_THE_ID =
             "refers to an entity of a repository: it keeps the old object when a save replaces that entity, and a save of its own entity stores a copy. Keep the id instead, and look the entity up.";
 
     /** In the order of danger. The pattern matches an annotation's simple name, followed by the attributes that differ from their defaults. */
     private enum Loss {
-        INVERSE_SIDE(
-                ".* mappedBy.*",
-                "is the inverse side of a relation (mappedBy): it stays empty unless your code fills it. If its objects have a repository, remove the field and ask that repository. If they are parts of this entity, fill the field and remove the attribute."),
         JPA_REFERENCE(
                 "",
                 KEEP_THE_ID
@@ -60,18 +58,12 @@ final class JpaCheck {
                 "",
                 KEEP_THE_ID
                         + " Check in the saving command that the entity exists, and in the deleting command that nothing refers to it."),
-        VERSION(
-                "Version",
-                "has @Version, which is ignored, so a stale copy can overwrite a newer one. Compare and increment the version in save, and remove the annotation."),
         GENERATED(
                 "GeneratedValue.*|UuidGenerator.*",
                 "has a generated value, but nothing generates it. Assign it in a command, from a replicated counter or CommandContext.uuid(), and remove the annotation."),
         SHARED_ID(
                 "MapsId.*",
                 "has @MapsId, which is ignored, so the id of its class is never set. Copy that id in a command, and remove the annotation."),
-        UNIQUE(
-                "NaturalId.*|.* unique.*",
-                "has a unique constraint, which is not enforced. Check it in the command that saves the entity, and remove the constraint."),
         CALLBACK(
                 "(Pre|Post)(Persist|Update|Remove|Load)|EntityListeners.*|(Creation|Update)Timestamp.*|(Created|LastModified)(Date|By)",
                 "has a lifecycle callback, which never runs. Call that code in the repository's commands, and remove the annotation."),
@@ -81,9 +73,6 @@ final class JpaCheck {
         SQL(
                 "(OrderBy|Formula|Where|SQL\\w+|SoftDelete|Filter)( .*)?",
                 "is sorted, filtered or computed by SQL, which never runs. Do that in Java, and remove the annotation."),
-        TRANSIENT(
-                "Transient",
-                "has @Transient, but is stored like any other field. If it caches a value, mark it @Derived. Remove @Transient."),
         NOT_NULL(
                 ".* (nullable|optional).*",
                 "has a not-null constraint, which is not enforced. Check it in the command that saves the entity, and remove the attribute.");
@@ -108,17 +97,72 @@ final class JpaCheck {
 
     private JpaCheck() {}
 
+    /** One finding for each declaration in the state that gives wrong results without JPA. */
+    static List<Finding> findings(Collection<ReplicatedBean> beans) {
+        Map<Class<?>, List<JpaReliance>> byEntity = reliances(beans);
+        Set<JpaReliance> unreported = new HashSet<>();
+        byEntity.values().forEach(unreported::addAll);
+        List<Finding> findings = new ArrayList<>();
+        for (ReplicatedBean bean : beans) {
+            stateOf(bean).forEach((state, type) -> {
+                for (Class<?> entity : unreported.isEmpty() ? List.<Class<?>>of() : classesReachedFrom(List.of(type))) {
+                    for (JpaReliance reliance : byEntity.getOrDefault(entity, List.of())) {
+                        if (!isReviewed(bean.type(), state, entity, reliance.owner()) && unreported.remove(reliance)) {
+                            findings.add(finding(bean, state, entity, reliance));
+                        }
+                    }
+                }
+            });
+        }
+        return findings;
+    }
+
+    private static boolean isReviewed(AnnotatedElement... holders) {
+        return Stream.of(holders).anyMatch(holder -> Reviews.cover(holder, Deterministic.Kind.JPA));
+    }
+
+    /** @param state the replicated field that leads to the entity */
+    private static Finding finding(ReplicatedBean bean, Field state, Class<?> entity, JpaReliance reliance) {
+        JpaReliance.Rule rule = reliance.rule();
+        String what = reliance.what() + ", and " + bean.type().getSimpleName() + "." + state.getName() + " stores "
+                + entity.getSimpleName();
+        return new Finding(
+                new Finding.Place(bean.type(), ClassFileReader.sourceFileOf(reliance.owner()), reliance.member(), null),
+                new Finding.Problem(Deterministic.Kind.JPA, what, rule.detail, rule.why, rule.remedy));
+    }
+
+    private static Map<Class<?>, List<JpaReliance>> reliances(Collection<ReplicatedBean> beans) {
+        List<Class<?>> classes = classesReachedFrom(
+                beans.stream().flatMap(bean -> stateOf(bean).values().stream()).toList());
+        Set<Class<?>> ids = classes.stream().flatMap(JpaReliance::idWrappersOf).collect(Collectors.toSet());
+        return classes.stream()
+                .collect(Collectors.toMap(entity -> entity, entity -> JpaReliance.in(entity, ids.contains(entity))));
+    }
+
+    private static List<Class<?>> classesReachedFrom(List<ValueType> roots) {
+        return ValueType.reach(roots, ValueType::partTypes)
+                .filter(JpaCheck::hasFields)
+                .<Class<?>>map(ValueType::raw)
+                .distinct()
+                .toList();
+    }
+
+    private static Map<Field, ValueType> stateOf(ReplicatedBean bean) {
+        Map<Field, ValueType> state = new LinkedHashMap<>();
+        ReflectionUtils.doWithFields(
+                bean.type(),
+                field -> state.put(field, ValueType.of(ResolvableType.forField(field, bean.type()))),
+                field -> field.isAnnotationPresent(ReplicatedState.class));
+        return state;
+    }
+
     /** Logs the advice, and returns its summary; null if there is none. */
     static @Nullable String advise(Collection<ReplicatedBean> beans) {
         JpaCheck check = new JpaCheck();
         Set<Class<?>> seen = new HashSet<>();
         Set<ValueType> walked = new HashSet<>();
         for (ReplicatedBean bean : beans) {
-            List<ValueType> roots = new ArrayList<>();
-            ReflectionUtils.doWithFields(
-                    bean.type(),
-                    field -> roots.add(ValueType.of(ResolvableType.forField(field, bean.type()))),
-                    field -> field.isAnnotationPresent(ReplicatedState.class));
+            Collection<ValueType> roots = stateOf(bean).values();
             roots.forEach(root -> check.addEntities(bean, root));
             ValueType.reach(roots, type -> walked.add(type) ? type.partTypes() : List.of())
                     .filter(JpaCheck::hasFields)
@@ -142,7 +186,7 @@ final class JpaCheck {
             if (mapped
                     || (type.kind() == ValueType.Kind.CLASS && ReflectionUtils.findField(type.raw(), "id") != null)) {
                 entities.putIfAbsent(type, bean.name());
-                if (saves.isEmpty() ? mapped : !saves.stream().allMatch(JpaCheck::isReviewed)) {
+                if (saves.isEmpty() ? mapped : !saves.stream().allMatch(JpaCheck::isSafeSave)) {
                     replaced.add(type.raw());
                 }
             }
@@ -160,9 +204,9 @@ final class JpaCheck {
                 .anyMatch(type -> type.raw() == entity);
     }
 
-    private static boolean isReviewed(Method command) {
-        Deterministic review = command.getAnnotation(Deterministic.class);
-        return review != null && List.of(review.ignore()).contains(Deterministic.Kind.REFERENCES);
+    private static boolean isSafeSave(Method command) {
+        return Reviews.cover(command, Deterministic.Kind.REFERENCES)
+                || Reviews.cover(command.getDeclaringClass(), Deterministic.Kind.REFERENCES);
     }
 
     /** A part of an aggregate may refer back to its own root, because a save replaces both. */
@@ -178,9 +222,7 @@ final class JpaCheck {
                                     .anyMatch(target -> replaced.contains(target.raw())
                                             && (holder.equals(root) || !target.equals(root)))) {
                         String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
-                        if (!found.getOrDefault(Loss.INVERSE_SIDE, Map.of()).containsKey(name)) {
-                            add(isJpaEntity(root) ? Loss.JPA_REFERENCE : Loss.REFERENCE, name, bean);
-                        }
+                        add(isJpaEntity(root) ? Loss.JPA_REFERENCE : Loss.REFERENCE, name, bean);
                     }
                 }));
     }
@@ -199,10 +241,7 @@ final class JpaCheck {
         String name = type.getSimpleName();
         check(type, name, bean);
         Stream.of(Declarations.fields(type)).forEach(field -> check(field, name + "." + field.getName(), bean));
-        // On a getter, @Transient only tells JPA that there is no column.
-        Declarations.methods(type).stream()
-                .filter(method -> !annotationsOf(method).toList().equals(List.of("Transient")))
-                .forEach(method -> check(method, name + "." + method.getName() + "()", bean));
+        Declarations.methods(type).forEach(method -> check(method, name + "." + method.getName() + "()", bean));
     }
 
     private void check(AnnotatedElement member, String name, String bean) {
@@ -215,11 +254,11 @@ final class JpaCheck {
                         .forEach(loss -> add(loss, name, bean)));
     }
 
-    /** For example {@code OneToMany cascade mappedBy}. They are known by name, because JPA is no dependency. */
+    /** For example {@code OneToMany cascade}. They are known by name, because JPA is no dependency. */
     private static Stream<String> annotationsOf(AnnotatedElement member) {
         return Stream.of(member.getDeclaredAnnotations())
-                .filter(annotation -> MAPPING.matcher(
-                                annotation.annotationType().getPackageName())
+                .filter(annotation -> JpaReliance.MAPPING
+                        .matcher(annotation.annotationType().getPackageName())
                         .matches())
                 .map(annotation -> annotation.annotationType().getSimpleName() + attributesOf(annotation));
     }

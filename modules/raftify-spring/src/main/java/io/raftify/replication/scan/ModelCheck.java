@@ -68,8 +68,11 @@ final class ModelCheck {
                 .flatMap(type -> Stream.ofNullable(warningFor(type, state)))
                 .forEach(inexact::add);
         warnOfSubclasses(roots);
+        // In the state, domain events are a finding.
         List<String> aggregates = classes.stream()
                 .filter(type -> ClassModel.of(type).instanceFields().stream().anyMatch(ClassModel::holdsDomainEvents))
+                .filter(type ->
+                        ValueType.reach(state.types(), ValueType::partTypes).noneMatch(stored -> stored.raw() == type))
                 .map(Class::getSimpleName)
                 .limit(MAX_SHOWN)
                 .toList();

@@ -40,6 +40,17 @@ public final class ClassFileReader {
         return read(internalName, user, ClassReader.SKIP_FRAMES);
     }
 
+    /** For example {@code Order.java}; the name of the class if its file does not tell. */
+    public static String sourceFileOf(Class<?> type) {
+        try {
+            return read(Type.getInternalName(type), type, ClassReader.SKIP_CODE)
+                    .map(node -> node.sourceFile)
+                    .orElse(type.getName());
+        } catch (UncheckedIOException | IllegalArgumentException unreadable) {
+            return type.getName();
+        }
+    }
+
     /** For a check that matches exact sequences of instructions. Throws {@link UnknownReachException} if the class has no readable file. */
     static ClassNode withoutLines(Class<?> type) {
         return withoutLines(Type.getInternalName(type), type);
