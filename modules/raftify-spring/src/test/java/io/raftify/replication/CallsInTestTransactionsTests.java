@@ -19,7 +19,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The transaction of a test only cleans up its rows, so the test may call commands inside it. */
 @NullMarked
 @Transactional
-@SpringJUnitConfig({ReplicationConfiguration.class, ReplicationTestSupport.Member.class, Transactions.class, Stock.class, Defaults.class})
+@SpringJUnitConfig({
+    ReplicationConfiguration.class,
+    ReplicationTestSupport.Member.class,
+    Transactions.class,
+    Stock.class,
+    Defaults.class
+})
 class CallsInTestTransactionsTests {
 
     static class Defaults {

@@ -2,7 +2,6 @@ package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.checking;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftify.annotation.Deterministic;
@@ -23,7 +22,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
@@ -280,18 +278,20 @@ class CallsInTransactionsTests extends CallSuite {
                     RemoteStock stock = context.getBean(RemoteStock.class);
 
                     stock.sell();
-                    assertRefused(() -> transaction(context).executeWithoutResult(status -> stock.sell()), "'stock.sell'");
+                    assertRefused(
+                            () -> transaction(context).executeWithoutResult(status -> stock.sell()), "'stock.sell'");
                 });
     }
 
     @Test
     @MemberOnly
     void libraryBeanMayBeCalled() {
-        checking(DeterminismCheck.STRICT, context(Quota.class, Transactions.class)).run(context -> {
-            Integer used = transaction(context)
-                    .execute(status -> context.getBean(Quota.class).use());
+        checking(DeterminismCheck.STRICT, context(Quota.class, Transactions.class))
+                .run(context -> {
+                    Integer used = transaction(context)
+                            .execute(status -> context.getBean(Quota.class).use());
 
-            assertThat(used).isOne();
-        });
+                    assertThat(used).isOne();
+                });
     }
 }

@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.ReplicationTestSupport.checking;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -11,9 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-
-import static io.raftify.replication.ReplicationTestSupport.checking;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A call on {@code this} passes no proxy, so only the startup check can report that half of the inner command would stay. */
 @NullMarked
@@ -48,7 +48,8 @@ class CaughtOnThisTests {
     }
 
     private String findingsOf(String code, CapturedOutput output) throws IOException {
-        checking(DeterminismCheck.WARN, bank(code)).run(context -> assertThat(context).hasNotFailed());
+        checking(DeterminismCheck.WARN, bank(code))
+                .run(context -> assertThat(context).hasNotFailed());
         return output.getAll();
     }
 

@@ -1,5 +1,11 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.CheckedApp.assertRefused;
+import static io.raftify.replication.CheckedApp.assertStarts;
+import static io.raftify.replication.ReplicationTestSupport.failure;
+import static io.raftify.replication.ReplicationTestSupport.findings;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,12 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import static io.raftify.replication.CheckedApp.assertRefused;
-import static io.raftify.replication.CheckedApp.assertStarts;
-import static io.raftify.replication.ReplicationTestSupport.failure;
-import static io.raftify.replication.ReplicationTestSupport.findings;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A finding fails the start by default, and {@code @Deterministic} with its kind suppresses it. */
 @NullMarked
@@ -44,9 +44,14 @@ class DefaultCheckTests {
     static Stream<Arguments> mistakes() {
         String command = "@ReplicatedCommand(\"run\") public void run() ";
         return Stream.of(
-                Arguments.of("UNREPLICATED", "final List<String> invoices = new ArrayList<>();" + command + "{ invoices.add(null); }"),
+                Arguments.of(
+                        "UNREPLICATED",
+                        "final List<String> invoices = new ArrayList<>();" + command + "{ invoices.add(null); }"),
                 Arguments.of("LOCAL_READ", "public long getTotal() { return total; }"),
-                Arguments.of("EVENTS", "@Autowired #context.ApplicationEventPublisher events;" + command + "{ events.publishEvent(1); }"),
+                Arguments.of(
+                        "EVENTS",
+                        "@Autowired #context.ApplicationEventPublisher events;" + command
+                                + "{ events.publishEvent(1); }"),
                 Arguments.of("CLOCK", command + "{ total = System.currentTimeMillis(); }"),
                 Arguments.of("RANDOM", command + "{ total = UUID.randomUUID().getLeastSignificantBits(); }"));
     }
@@ -97,8 +102,12 @@ class DefaultCheckTests {
                 public int size() { return amounts.size(); }
                 """;
 
-        assertThat(findings(shop("", members.formatted(mark("ORDER"))))).contains("[LOCAL_READ]").doesNotContain("[ORDER]");
-        assertThat(findings(shop("", members.formatted(mark("LOCAL_READ"))))).contains("[ORDER]").doesNotContain("[LOCAL_READ]");
+        assertThat(findings(shop("", members.formatted(mark("ORDER")))))
+                .contains("[LOCAL_READ]")
+                .doesNotContain("[ORDER]");
+        assertThat(findings(shop("", members.formatted(mark("LOCAL_READ")))))
+                .contains("[ORDER]")
+                .doesNotContain("[LOCAL_READ]");
     }
 
     @Test

@@ -87,13 +87,15 @@ class DeterminismTests {
                 .run(context -> assertThat(failure(context).problem())
                         .contains(finding)
                         .contains("NonDeterministicBeans.java:"));
-        context(DeterminismCheck.STRICT, good).run(context -> assertThat(context).hasNotFailed());
+        context(DeterminismCheck.STRICT, good)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @ParameterizedTest
     @ValueSource(classes = {ConstantValue.class, SystemProperty.class, InjectedProperty.class})
     void aSettingIsNoFinding(Class<?> bean, CapturedOutput output) {
-        context(DeterminismCheck.STRICT, bean).run(context -> assertThat(context).hasNotFailed());
+        context(DeterminismCheck.STRICT, bean)
+                .run(context -> assertThat(context).hasNotFailed());
         assertThat(output.getAll()).doesNotContain("reads a property");
     }
 

@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.CheckedApp.assertRefused;
+import static io.raftify.replication.CheckedApp.assertStarts;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -9,9 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import static io.raftify.replication.CheckedApp.assertRefused;
-import static io.raftify.replication.CheckedApp.assertStarts;
 
 /** The start refuses code that gives out the bean itself, or a view of its state. */
 @NullMarked
@@ -55,11 +55,13 @@ class EscapingStateTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "registry.register(this);",
-        "registry.subscribe(\"items\", this);",
-        "registry.keep(this);",
-        "registry.observers.add(this);"})
+    @ValueSource(
+            strings = {
+                "registry.register(this);",
+                "registry.subscribe(\"items\", this);",
+                "registry.keep(this);",
+                "registry.observers.add(this);"
+            })
     void aBeanInACollectionFailsTheStart(String code) throws IOException {
         assertRefused(shop("Shop(Registry<Observer> registry) {" + code + "}"), "hands out 'this'", "ObjectProvider");
     }
@@ -67,7 +69,8 @@ class EscapingStateTests {
     @Test
     void theProxyOrATypeWithoutCommandsMayBeKept() throws IOException {
         assertStarts(shop("Shop(Registry<Observer> registry) { registry.closeLater(this); }"));
-        assertStarts(shop("", "@Autowired void register(Registry<Observer> registry, Shop proxy) { registry.register(proxy); }"));
+        assertStarts(shop(
+                "", "@Autowired void register(Registry<Observer> registry, Shop proxy) { registry.register(proxy); }"));
         assertStarts(shop("""
                 @Autowired Registry<Observer> registry;
                 @Autowired #beans.factory.ObjectProvider<Shop> self;
@@ -76,37 +79,43 @@ class EscapingStateTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@ReplicatedState List<String> view = Collections.unmodifiableList(items);",
-"@ReplicatedCommand(\"trim\") public void trim() { items = items.subList(1, items.size()); }",
-        "@ReplicatedState Set<String> view; @ReplicatedCommand(\"open\") public void open() { view = Collections.unmodifiableSet(prices.keySet()); }",
-        "@ReplicatedState List<String> view; @ReplicatedCommand(\"open\") public void open() { List<String> all = new ArrayList<>(); items = all; view = Collections.unmodifiableList(all); }",
-        "static class Cart { final List<String> lines = new ArrayList<>(); final List<String> view = Collections.unmodifiableList(lines); } @ReplicatedState final List<Cart> carts = new ArrayList<>();",
-        "static class Cart { final List<String> lines = new ArrayList<>(); List<String> lines() { return Collections.unmodifiableList(lines); } } @ReplicatedState Cart cart = new Cart(); @ReplicatedCommand(\"show\") public void show() { items = cart.lines(); }"})
+    @ValueSource(
+            strings = {
+                "@ReplicatedState List<String> view = Collections.unmodifiableList(items);",
+                "@ReplicatedCommand(\"trim\") public void trim() { items = items.subList(1, items.size()); }",
+                "@ReplicatedState Set<String> view; @ReplicatedCommand(\"open\") public void open() { view = Collections.unmodifiableSet(prices.keySet()); }",
+                "@ReplicatedState List<String> view; @ReplicatedCommand(\"open\") public void open() { List<String> all = new ArrayList<>(); items = all; view = Collections.unmodifiableList(all); }",
+                "static class Cart { final List<String> lines = new ArrayList<>(); final List<String> view = Collections.unmodifiableList(lines); } @ReplicatedState final List<Cart> carts = new ArrayList<>();",
+                "static class Cart { final List<String> lines = new ArrayList<>(); List<String> lines() { return Collections.unmodifiableList(lines); } } @ReplicatedState Cart cart = new Cart(); @ReplicatedCommand(\"show\") public void show() { items = cart.lines(); }"
+            })
     void aStoredViewFailsTheStart(String members) throws IOException {
         assertRefused(shop(members), "stores a view", "List.copyOf");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@ReplicatedState List<String> copy; @ReplicatedCommand(\"copy\") public void copy() { copy = List.copyOf(items); }",
-        "@ReplicatedState List<String> copy; @ReplicatedCommand(\"copy\") public void copy() { copy = Collections.unmodifiableList(new ArrayList<>(items)); }",
-        "@ReplicatedState List<String> closed; @ReplicatedCommand(\"end\") public void end() { closed = Collections.unmodifiableList(items); items = new ArrayList<>(); }",
-        "@ReplicatedState List<String> given; @ReplicatedCommand(\"set\") public void set(List<String> all) { given = Collections.unmodifiableList(all); }",
-        "@ReplicatedCommand(\"trim\") public void trim() { items = new ArrayList<>(items.subList(1, items.size())); }",
-"@ReplicatedQuery public List<String> view() { return Collections.unmodifiableList(items); }"})
+    @ValueSource(
+            strings = {
+                "@ReplicatedState List<String> copy; @ReplicatedCommand(\"copy\") public void copy() { copy = List.copyOf(items); }",
+                "@ReplicatedState List<String> copy; @ReplicatedCommand(\"copy\") public void copy() { copy = Collections.unmodifiableList(new ArrayList<>(items)); }",
+                "@ReplicatedState List<String> closed; @ReplicatedCommand(\"end\") public void end() { closed = Collections.unmodifiableList(items); items = new ArrayList<>(); }",
+                "@ReplicatedState List<String> given; @ReplicatedCommand(\"set\") public void set(List<String> all) { given = Collections.unmodifiableList(all); }",
+                "@ReplicatedCommand(\"trim\") public void trim() { items = new ArrayList<>(items.subList(1, items.size())); }",
+                "@ReplicatedQuery public List<String> view() { return Collections.unmodifiableList(items); }"
+            })
     void aCopyOrAViewOfNothingElseStarts(String members) throws IOException {
         assertStarts(shop(members));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "Iterator<String> all() { return items.iterator(); }",
-        "ListIterator<String> all() { return items.listIterator(); }",
-        "java.util.function.Supplier<List<String>> all() { return () -> items; }",
-        "Check all() { return items::contains; }",
-        "Optional<Runnable> all() { return Optional.of(items::size); }",
-        "Cursor all() { return new Cursor(1, items.iterator()); }"})
+    @ValueSource(
+            strings = {
+                "Iterator<String> all() { return items.iterator(); }",
+                "ListIterator<String> all() { return items.listIterator(); }",
+                "java.util.function.Supplier<List<String>> all() { return () -> items; }",
+                "Check all() { return items::contains; }",
+                "Optional<Runnable> all() { return Optional.of(items::size); }",
+                "Cursor all() { return new Cursor(1, items.iterator()); }"
+            })
     void aResultThatCannotBeCopiedFailsTheStart(String query) throws IOException {
         assertRefused(shop("@ReplicatedQuery public " + query), "an iterator or a function", "Return a list");
     }

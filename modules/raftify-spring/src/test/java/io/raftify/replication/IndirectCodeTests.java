@@ -225,7 +225,10 @@ class IndirectCodeTests {
                 .context("Wiring", "Shop")
                 .run(context -> {
                     assertThat(context.getBean(RaftNode.class).warnings()).containsOnlyKeys("determinism");
-                    assertThat(context.getBean(ReplicatedBeans.class).parts().discovery.settings())
+                    assertThat(context.getBean(ReplicatedBeans.class)
+                                    .parts()
+                                    .discovery
+                                    .settings())
                             .map(setting -> setting.name().replaceFirst(".*[.]", ""))
                             .contains("doubled", "region", "cap", "copied", "set", "limit");
                 });

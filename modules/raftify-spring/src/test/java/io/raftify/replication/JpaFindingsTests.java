@@ -111,7 +111,7 @@ class JpaFindingsTests {
                 public static class Forms { @ReplicatedState long sent; @ReplicatedCommand("send") public void send(Form form) { sent++; } }
                 """);
 
-        assertThat(ReplicationTestSupport.advice(app.context("Rows", "Forms"))).isEmpty();
+        assertThat(ReplicationTestSupport.warning(app.context("Rows", "Forms"))).isEmpty();
     }
 
     /** The code that the findings ask for. */

@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.CheckedApp.assertRefused;
+import static io.raftify.replication.CheckedApp.assertStarts;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -9,9 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import static io.raftify.replication.CheckedApp.assertRefused;
-import static io.raftify.replication.CheckedApp.assertStarts;
 
 /** The start refuses a listener that would miss the event of a command, or would act on it once for each member. */
 @NullMarked
@@ -62,35 +62,41 @@ class ListenerFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Async @EventListener void on(Sold event) { shop.bonus(); }",
-        "@EventListener void on(Change event) { helper.bonus(); }",
-        "@EventListener(Sold.class) void on() { java.util.concurrent.CompletableFuture.runAsync(shop::bonus); }",
-        "@Async @EventListener void on(Sold event) { shop.keyed(null); }",
-        "@Async @EventListener void on(Sold event) { shop.keyed(UUID.randomUUID().toString()); }"})
+    @ValueSource(
+            strings = {
+                "@Async @EventListener void on(Sold event) { shop.bonus(); }",
+                "@EventListener void on(Change event) { helper.bonus(); }",
+                "@EventListener(Sold.class) void on() { java.util.concurrent.CompletableFuture.runAsync(shop::bonus); }",
+                "@Async @EventListener void on(Sold event) { shop.keyed(null); }",
+                "@Async @EventListener void on(Sold event) { shop.keyed(UUID.randomUUID().toString()); }"
+            })
     void aCommandWithoutItsOwnKeyFailsTheStart(String members) throws IOException {
         assertRefused(listeners(members), "once for each member", "[REPEAT]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Async @EventListener void on(Sold event) { shop.keyed(\"bonus-\" + event.id()); shop.price(); }",
-        "@Async @EventListener void on(Saved event) { shop.bonus(); }",
-        "@Async @LeaderOnly @EventListener public void on(Sold event) { shop.bonus(); }",
-        "@TransactionalEventListener(fallbackExecution = true) void on(Sold event) {}",
-        "@TransactionalEventListener void on(Saved event) {}",
-        "@TransactionalEventListener void audit(Object event) {}",
-        "@Deterministic(value = \"for rows only\", ignore = Kind.EVENTS) @TransactionalEventListener void on(Change event) {}"})
+    @ValueSource(
+            strings = {
+                "@Async @EventListener void on(Sold event) { shop.keyed(\"bonus-\" + event.id()); shop.price(); }",
+                "@Async @EventListener void on(Saved event) { shop.bonus(); }",
+                "@Async @LeaderOnly @EventListener public void on(Sold event) { shop.bonus(); }",
+                "@TransactionalEventListener(fallbackExecution = true) void on(Sold event) {}",
+                "@TransactionalEventListener void on(Saved event) {}",
+                "@TransactionalEventListener void audit(Object event) {}",
+                "@Deterministic(value = \"for rows only\", ignore = Kind.EVENTS) @TransactionalEventListener void on(Change event) {}"
+            })
     void aCorrectListenerStarts(String members) throws IOException {
         assertStarts(listeners(members));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "context.publish(new Sold(id));",
-        "Change change = sold > 0 ? new Sold(id) : null; context.publish(change);",
-        "List<Object> events = List.of(new Sold(id)); events.forEach(context::publish);",
-        "for (Change each : List.<Change>of(new Sold(id))) context.publish(each);"})
+    @ValueSource(
+            strings = {
+                "context.publish(new Sold(id));",
+                "Change change = sold > 0 ? new Sold(id) : null; context.publish(change);",
+                "List<Object> events = List.of(new Sold(id)); events.forEach(context::publish);",
+                "for (Change each : List.<Change>of(new Sold(id))) context.publish(each);"
+            })
     void aListenerThatWaitsForATransactionFailsTheStart(String publish) throws IOException {
         assertRefused(
                 shop(publish, "public static class Listeners { @TransactionalEventListener void on(Sold event) {} }"),
@@ -100,14 +106,16 @@ class ListenerFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "prices.remove(event.id());",
-        "prices.put(event.id(), shop.price());",
-        "prices.clear();",
-        "counts.put(event.id(), shop.price().cents());",
-        "groups.computeIfAbsent(event.id(), none -> new ArrayList<>()).add(event.id());",
-        "cache.evict(event.id());",
-        "helper.evict(event.id());"})
+    @ValueSource(
+            strings = {
+                "prices.remove(event.id());",
+                "prices.put(event.id(), shop.price());",
+                "prices.clear();",
+                "counts.put(event.id(), shop.price().cents());",
+                "groups.computeIfAbsent(event.id(), none -> new ArrayList<>()).add(event.id());",
+                "cache.evict(event.id());",
+                "helper.evict(event.id());"
+            })
     void aCacheNeedsAListenerForResync(String code) throws IOException {
         String listener = "@EventListener void on(Sold event) {" + code + "}";
 
@@ -116,14 +124,16 @@ class ListenerFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "received.add(event);",
-        "counts.merge(event.id(), 1L, Long::sum);",
-        "counts.put(event.id(), counts.getOrDefault(event.id(), 0L) + 1);",
-        "counts.compute(event.id(), (id, count) -> count == null ? 1 : count + 1);",
-        "meters.computeIfAbsent(event.id(), none -> new AtomicLong()).incrementAndGet();",
-        "waiting.remove(event.id()).complete(event);",
-        "Map<String, Object> mail = new HashMap<>(); mail.put(\"id\", event.id()); System.out.println(mail);"})
+    @ValueSource(
+            strings = {
+                "received.add(event);",
+                "counts.merge(event.id(), 1L, Long::sum);",
+                "counts.put(event.id(), counts.getOrDefault(event.id(), 0L) + 1);",
+                "counts.compute(event.id(), (id, count) -> count == null ? 1 : count + 1);",
+                "meters.computeIfAbsent(event.id(), none -> new AtomicLong()).incrementAndGet();",
+                "waiting.remove(event.id()).complete(event);",
+                "Map<String, Object> mail = new HashMap<>(); mail.put(\"id\", event.id()); System.out.println(mail);"
+            })
     void aListenerThatCountsOrNotifiesStarts(String code) throws IOException {
         assertStarts(listeners("@EventListener void on(Sold event) {" + code + "}"));
     }
@@ -137,7 +147,8 @@ class ListenerFindingsTests {
                 }
                 """;
         String publish = "context.publish(new Sold(id));";
-        String resync = "@Bean #context.ApplicationListener<#context.PayloadApplicationEvent<Resync>> reload() { return event -> prices.clear(); }";
+        String resync =
+                "@Bean #context.ApplicationListener<#context.PayloadApplicationEvent<Resync>> reload() { return event -> prices.clear(); }";
 
         assertRefused(shop(publish, listener.formatted("")), "stays stale");
         assertStarts(shop(publish, listener.formatted(resync)));

@@ -57,7 +57,9 @@ public final class LoopbackMember extends RaftServiceGrpc.RaftServiceImplBase im
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withUserConfiguration(ReplicationConfiguration.class)
                 .withUserConfiguration(beans)
-                .withBean(ReplicationSettings.class, () -> new ReplicationSettings("", TIMEOUT, TIMEOUT, DeterminismCheck.WARN, null))
+                .withBean(
+                        ReplicationSettings.class,
+                        () -> new ReplicationSettings("", TIMEOUT, TIMEOUT, DeterminismCheck.WARN, null))
                 .withBean(LoopbackMember.class, () -> new LoopbackMember(beans))
                 .withInitializer(client -> ((GenericApplicationContext) client)
                         .registerBean(

@@ -329,7 +329,8 @@ class PoisonCommandTests {
         @Bean
         @Primary
         ReplicationSettings impatientSettings() {
-            return new ReplicationSettings("n1", Duration.ofMillis(300), Duration.ofSeconds(60), DeterminismCheck.WARN, null);
+            return new ReplicationSettings(
+                    "n1", Duration.ofMillis(300), Duration.ofSeconds(60), DeterminismCheck.WARN, null);
         }
     }
 }

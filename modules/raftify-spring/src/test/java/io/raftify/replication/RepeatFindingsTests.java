@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.CheckedApp.assertRefused;
+import static io.raftify.replication.CheckedApp.assertStarts;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -9,9 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import static io.raftify.replication.CheckedApp.assertRefused;
-import static io.raftify.replication.CheckedApp.assertStarts;
 
 /** The start refuses a command that would take effect several times for one intended call. */
 @NullMarked
@@ -49,44 +49,52 @@ class RepeatFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Scheduled(fixedDelay = 1000)",
-        "@Daily",
-        "@Scheduled(cron = \"@daily\") @Scheduled(cron = \"@hourly\")"})
+    @ValueSource(
+            strings = {
+                "@Scheduled(fixedDelay = 1000)",
+                "@Daily",
+                "@Scheduled(cron = \"@daily\") @Scheduled(cron = \"@hourly\")"
+            })
     void aScheduledCommandFailsTheStart(String annotations) throws IOException {
         assertRefused(annotated(annotations), "once for each member", "@LeaderOnly", "[REPEAT]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Daily @LeaderOnly",
-        "@Daily @net.javacrumbs.shedlock.spring.annotation.SchedulerLock(name = \"add\")",
-        "@Daily @Deterministic(value = \"idempotent\", ignore = Kind.REPEAT)"})
+    @ValueSource(
+            strings = {
+                "@Daily @LeaderOnly",
+                "@Daily @net.javacrumbs.shedlock.spring.annotation.SchedulerLock(name = \"add\")",
+                "@Daily @Deterministic(value = \"idempotent\", ignore = Kind.REPEAT)"
+            })
     void aScheduledCommandThatRunsOnceStarts(String annotations) throws IOException {
         assertStarts(annotated(annotations));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@#resilience.annotation.Retryable",
-        "@#resilience.annotation.Retryable(RuntimeException.class)",
-        "@#resilience.annotation.Retryable(includes = io.raftify.node.RaftException.class)",
-        "@#resilience.annotation.Retryable(excludes = IllegalStateException.class)",
-        "@#retry.annotation.Retryable",
-        "@#retry.annotation.Retryable(retryFor = io.raftify.node.OutcomeUnknownException.class)"})
+    @ValueSource(
+            strings = {
+                "@#resilience.annotation.Retryable",
+                "@#resilience.annotation.Retryable(RuntimeException.class)",
+                "@#resilience.annotation.Retryable(includes = io.raftify.node.RaftException.class)",
+                "@#resilience.annotation.Retryable(excludes = IllegalStateException.class)",
+                "@#retry.annotation.Retryable",
+                "@#retry.annotation.Retryable(retryFor = io.raftify.node.OutcomeUnknownException.class)"
+            })
     void aRetriedCommandWithoutAKeyFailsTheStart(String annotations) throws IOException {
         assertRefused(annotated(annotations), "runs it twice", "@IdempotencyKey", "[REPEAT]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@#resilience.annotation.Retryable(io.raftify.node.ProposalRejectedException.class)",
-        "@#resilience.annotation.Retryable(excludes = io.raftify.node.OutcomeUnknownException.class)",
-        "@#resilience.annotation.Retryable(maxRetries = 0)",
-        "@#resilience.annotation.Retryable(predicate = OnlyRejected.class)",
-        "@#retry.annotation.Retryable(io.raftify.node.ProposalRejectedException.class)",
-        "@#retry.annotation.Retryable(noRetryFor = io.raftify.node.RaftException.class)",
-        "@#retry.annotation.Retryable(maxAttempts = 1)"})
+    @ValueSource(
+            strings = {
+                "@#resilience.annotation.Retryable(io.raftify.node.ProposalRejectedException.class)",
+                "@#resilience.annotation.Retryable(excludes = io.raftify.node.OutcomeUnknownException.class)",
+                "@#resilience.annotation.Retryable(maxRetries = 0)",
+                "@#resilience.annotation.Retryable(predicate = OnlyRejected.class)",
+                "@#retry.annotation.Retryable(io.raftify.node.ProposalRejectedException.class)",
+                "@#retry.annotation.Retryable(noRetryFor = io.raftify.node.RaftException.class)",
+                "@#retry.annotation.Retryable(maxAttempts = 1)"
+            })
     void aRetryThatExcludesUnknownOutcomesStarts(String annotations) throws IOException {
         assertStarts(annotated(annotations));
     }
@@ -104,12 +112,14 @@ class RepeatFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "cards.charge(1, key);",
-        "chargeWith(key);",
-        "cards.charge(1, total > 0 ? key : null);",
-        "List.of(key).forEach(each -> cards.charge(1, each));",
-        "java.util.function.BiConsumer<Long, String> charge = cards::charge; charge.accept(1L, key);"})
+    @ValueSource(
+            strings = {
+                "cards.charge(1, key);",
+                "chargeWith(key);",
+                "cards.charge(1, total > 0 ? key : null);",
+                "List.of(key).forEach(each -> cards.charge(1, each));",
+                "java.util.function.BiConsumer<Long, String> charge = cards::charge; charge.accept(1L, key);"
+            })
     void anIgnoredKeyFailsTheStart(String code) throws IOException {
         assertRefused(
                 bank("", "@ReplicatedCommand(\"pay\") public void pay(String key) {" + code + "}"),
@@ -118,13 +128,15 @@ class RepeatFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@ReplicatedCommand(\"pay\") public void pay(@IdempotencyKey String key) { cards.charge(1, key); }",
-        "@ReplicatedCommand(\"pay\") public void pay() { cards.charge(1, null); cards.fee(); }",
-        "@ReplicatedCommand(\"pay\") public void pay() { chargeWith(null); }",
-        "@ReplicatedTimer(\"pay\") void pay(String key) { cards.charge(1, key); }",
-        "@ReplicatedState BulkImport load = new BulkImport(); @ReplicatedCommand(\"load\") public BulkProgress load(BulkImport.Batch<String> batch) { return load.accept(batch, this::chargeWith); }",
-        "@Deterministic(value = \"never retried\", ignore = Kind.REPEAT) @ReplicatedCommand(\"pay\") public void pay(String key) { chargeWith(key); }"})
+    @ValueSource(
+            strings = {
+                "@ReplicatedCommand(\"pay\") public void pay(@IdempotencyKey String key) { cards.charge(1, key); }",
+                "@ReplicatedCommand(\"pay\") public void pay() { cards.charge(1, null); cards.fee(); }",
+                "@ReplicatedCommand(\"pay\") public void pay() { chargeWith(null); }",
+                "@ReplicatedTimer(\"pay\") void pay(String key) { cards.charge(1, key); }",
+                "@ReplicatedState BulkImport load = new BulkImport(); @ReplicatedCommand(\"load\") public BulkProgress load(BulkImport.Batch<String> batch) { return load.accept(batch, this::chargeWith); }",
+                "@Deterministic(value = \"never retried\", ignore = Kind.REPEAT) @ReplicatedCommand(\"pay\") public void pay(String key) { chargeWith(key); }"
+            })
     void aKeyThatNoRetryNeedsStarts(String members) throws IOException {
         assertStarts(bank("", members));
     }

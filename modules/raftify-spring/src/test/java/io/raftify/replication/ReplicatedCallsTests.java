@@ -334,7 +334,8 @@ class ReplicatedCallsTests extends CallSuite {
     @Test
     @MemberOnly
     void aMemberThatNeverAnswersDoesNotHoldItsCallerForEver() {
-        ReplicationSettings impatient = new ReplicationSettings("n1", Duration.ofSeconds(1), Duration.ofMillis(50), DeterminismCheck.WARN, null);
+        ReplicationSettings impatient = new ReplicationSettings(
+                "n1", Duration.ofSeconds(1), Duration.ofMillis(50), DeterminismCheck.WARN, null);
         runner.withAllowBeanDefinitionOverriding(true)
                 .withBean("settings", ReplicationSettings.class, () -> impatient)
                 .run(context -> {
@@ -356,7 +357,8 @@ class ReplicatedCallsTests extends CallSuite {
                 .withUserConfiguration(ReplicationConfiguration.class, Stock.class)
                 .withBean(
                         ReplicationSettings.class,
-                        () -> new ReplicationSettings("", Duration.ofSeconds(1), Duration.ofSeconds(1), DeterminismCheck.WARN, null))
+                        () -> new ReplicationSettings(
+                                "", Duration.ofSeconds(1), Duration.ofSeconds(1), DeterminismCheck.WARN, null))
                 .run(context -> {
                     Stock stock = context.getBean(Stock.class);
 
@@ -428,7 +430,8 @@ class ReplicatedCallsTests extends CallSuite {
     @Test
     @MemberOnly
     void listenersLearnTheFateOfEveryCommand() {
-        ReplicationSettings impatient = new ReplicationSettings("n1", Duration.ofSeconds(1), Duration.ofSeconds(1), DeterminismCheck.WARN, null);
+        ReplicationSettings impatient = new ReplicationSettings(
+                "n1", Duration.ofSeconds(1), Duration.ofSeconds(1), DeterminismCheck.WARN, null);
         runner.withUserConfiguration(Listening.class)
                 .withAllowBeanDefinitionOverriding(true)
                 .withBean("settings", ReplicationSettings.class, () -> impatient)

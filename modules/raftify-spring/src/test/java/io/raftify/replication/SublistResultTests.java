@@ -1,5 +1,9 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.ReplicationTestSupport.context;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.NodeStoppedException;
@@ -10,10 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
-
-import static io.raftify.replication.ReplicationTestSupport.context;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A result can hold a list beside a view of it. */
 @NullMarked

@@ -1,5 +1,8 @@
 package io.raftify.replication;
 
+import static io.raftify.replication.CheckedApp.assertRefused;
+import static io.raftify.replication.CheckedApp.assertStarts;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -9,9 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import static io.raftify.replication.CheckedApp.assertRefused;
-import static io.raftify.replication.CheckedApp.assertStarts;
 
 /** The start refuses a method with a writing transaction that reaches a command. */
 @NullMarked
@@ -61,46 +61,53 @@ class TransactionFindingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Transactional public void buy() { tickets.take(null); }",
-        "@Transactional void buy() { helper.take(); }",
-        "@UseCase public void buy() { take(); } private void take() { tickets.take(null); }",
-        "@Transactional(propagation = Propagation.REQUIRES_NEW) public void buy() { tickets.takeInOwn(); }",
-        "@Transactional public void buy(List<String> seats) { seats.forEach(tickets::take); }",
-        "@Transactional public void buy(Optional<String> seat) { seat.ifPresent(each -> tickets.take(each)); }",
-        "@Transactional public void buy() { apart(); } @Transactional(propagation = Propagation.NOT_SUPPORTED) public void apart() { helper.take(); }"})
+    @ValueSource(
+            strings = {
+                "@Transactional public void buy() { tickets.take(null); }",
+                "@Transactional void buy() { helper.take(); }",
+                "@UseCase public void buy() { take(); } private void take() { tickets.take(null); }",
+                "@Transactional(propagation = Propagation.REQUIRES_NEW) public void buy() { tickets.takeInOwn(); }",
+                "@Transactional public void buy(List<String> seats) { seats.forEach(tickets::take); }",
+                "@Transactional public void buy(Optional<String> seat) { seat.ifPresent(each -> tickets.take(each)); }",
+                "@Transactional public void buy() { apart(); } @Transactional(propagation = Propagation.NOT_SUPPORTED) public void apart() { helper.take(); }"
+            })
     void aCommandInATransactionFailsTheStart(String members) throws IOException {
         assertRefused(checkout(members), "inside a database transaction (Tickets.take", "outbox", "[TRANSACTION]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "@Transactional public static class Checkout extends Base { public void buy() { tickets.take(null); } }",
-        "public static class Checkout extends Base implements Buying { public void buy() { tickets.take(null); } }",
-        "public static class Parent extends Base { @Transactional public void buy() { helper.take(); } } public static class Checkout extends Parent {}"})
+    @ValueSource(
+            strings = {
+                "@Transactional public static class Checkout extends Base { public void buy() { tickets.take(null); } }",
+                "public static class Checkout extends Base implements Buying { public void buy() { tickets.take(null); } }",
+                "public static class Parent extends Base { @Transactional public void buy() { helper.take(); } } public static class Checkout extends Parent {}"
+            })
     void theAnnotationMayStandOnAnotherDeclaration(String checkout) throws IOException {
         assertRefused(shop(checkout), "[TRANSACTION]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "public void buy() { tickets.takeInOwn(); }",
-        "@Transactional public int buy() { return tickets.taken(); }",
-        "@Transactional(readOnly = true) public void buy() { tickets.take(null); }",
-        "@Transactional(propagation = Propagation.SUPPORTS) public void buy() { tickets.take(null); }",
-        "@Transactional public void buy() { tickets.takeApart(); helper.takeApart(); helper.takeLater(); }",
-        "@Transactional public void buy() { helper.afterCommit(() -> tickets.take(null)); }",
-        "@Transactional public void buy() { #transaction.support.TransactionSynchronizationManager.registerSynchronization(new #transaction.support.TransactionSynchronization() { public void afterCommit() { tickets.take(null); } }); }",
-        "@Transactional public void buy() { java.util.concurrent.CompletableFuture.runAsync(helper::take); }",
-        "@Transactional public void buy() { tickets.count(); }",
-        "@Deterministic(value = \"a hold expires\", ignore = Kind.TRANSACTION) @Transactional public void buy() { helper.take(); }",
-        "@ReplicatedCommand(\"buy\") public void buy() { inner(); } @Transactional protected void inner() { tickets.take(null); }"})
+    @ValueSource(
+            strings = {
+                "public void buy() { tickets.takeInOwn(); }",
+                "@Transactional public int buy() { return tickets.taken(); }",
+                "@Transactional(readOnly = true) public void buy() { tickets.take(null); }",
+                "@Transactional(propagation = Propagation.SUPPORTS) public void buy() { tickets.take(null); }",
+                "@Transactional public void buy() { tickets.takeApart(); helper.takeApart(); helper.takeLater(); }",
+                "@Transactional public void buy() { helper.afterCommit(() -> tickets.take(null)); }",
+                "@Transactional public void buy() { #transaction.support.TransactionSynchronizationManager.registerSynchronization(new #transaction.support.TransactionSynchronization() { public void afterCommit() { tickets.take(null); } }); }",
+                "@Transactional public void buy() { java.util.concurrent.CompletableFuture.runAsync(helper::take); }",
+                "@Transactional public void buy() { tickets.count(); }",
+                "@Deterministic(value = \"a hold expires\", ignore = Kind.TRANSACTION) @Transactional public void buy() { helper.take(); }",
+                "@ReplicatedCommand(\"buy\") public void buy() { inner(); } @Transactional protected void inner() { tickets.take(null); }"
+            })
     void aCommandOutsideTheTransactionStarts(String members) throws IOException {
         assertStarts(checkout(members));
     }
 
     @Test
     void anAnnotationWithoutTransactionManagementHasNoEffect() throws IOException {
-        assertStarts(withoutManager("@Transactional public static class Checkout extends Base { public void buy() { helper.take(); } }"));
+        assertStarts(withoutManager(
+                "@Transactional public static class Checkout extends Base { public void buy() { helper.take(); } }"));
     }
 }

@@ -184,8 +184,7 @@ class UnfollowedFieldTests {
 
     @Test
     void helperMayHoldTheCollectionOrTheAtomicHolderOfAField() {
-        assertThat(findings(context(Invoices.class)))
-                .isEmpty();
+        assertThat(findings(context(Invoices.class))).isEmpty();
         context(Invoices.class).run(context -> {
             Invoices invoices = context.getBean(Invoices.class);
             SingleMemberNode node = context.getBean(SingleMemberNode.class);

@@ -29,11 +29,16 @@ import org.junit.jupiter.api.Test;
 /** Each kind of mistake beside a bean that does the same without it. */
 class DeterminismTests {
 
+    /** The startup check would refuse most faulty beans before their replay. */
+    private static <T> ReplicatedBeanAssert<T> unchecked(Class<T> beanClass) {
+        return assertThatBean(beanClass).withProperties("raftify.determinism.check=warn");
+    }
+
     private static final int MANY = 30;
 
     private static <T extends Notes> void assertThatNotesDiffer(Class<T> beanClass) {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> assertThatBean(beanClass).isDeterministicUnder(DeterminismTests::note))
+                .isThrownBy(() -> unchecked(beanClass).isDeterministicUnder(DeterminismTests::note))
                 .withMessageContaining(beanClass.getName())
                 .withMessageContaining("not deterministic")
                 .withMessageContaining("call 1, note(\"first\")")
@@ -285,7 +290,7 @@ class DeterminismTests {
     @Test
     void aFieldThatIsNotMarkedIsLostInASnapshot() {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> assertThatBean(UnmarkedCounter.class).isDeterministicUnder(counter -> {
+                .isThrownBy(() -> unchecked(UnmarkedCounter.class).isDeterministicUnder(counter -> {
                     counter.count();
                     counter.count();
                 }))
@@ -302,7 +307,7 @@ class DeterminismTests {
     @Test
     void aFieldThatIsLeftOutIsFoundAllTheSameByWhatItDoesToTheState() {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> assertThatBean(UnmarkedCounter.class)
+                .isThrownBy(() -> unchecked(UnmarkedCounter.class)
                         .ignoringFields("counter")
                         .isDeterministicUnder(counter -> {
                             for (int i = 0; i < MANY; i++) {
@@ -341,7 +346,7 @@ class DeterminismTests {
     @Test
     void whatAQueryAnswersFromAFieldThatIsNotMarkedDiffers() {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> assertThatBean(Cached.class)
+                .isThrownBy(() -> unchecked(Cached.class)
                         .ignoringFields("labels")
                         .isDeterministicUnder(bean -> {
                             bean.price("a", 1);
@@ -371,7 +376,7 @@ class DeterminismTests {
     @Test
     void aResultCountsAsWellAsTheState() {
         assertThatExceptionOfType(AssertionError.class)
-                .isThrownBy(() -> assertThatBean(RandomResult.class).isDeterministicUnder(RandomResult::draw))
+                .isThrownBy(() -> unchecked(RandomResult.class).isDeterministicUnder(RandomResult::draw))
                 .withMessageContaining("result of call 1, draw()");
     }
 
@@ -494,7 +499,7 @@ class DeterminismTests {
     @Test
     void aLogWithoutCommandsProvesNothing() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> assertThatBean(Cached.class).isDeterministicUnder(bean -> bean.label("a")))
+                .isThrownBy(() -> unchecked(Cached.class).isDeterministicUnder(bean -> bean.label("a")))
                 .withMessageContaining("No command");
     }
 }

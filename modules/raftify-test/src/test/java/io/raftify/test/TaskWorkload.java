@@ -90,7 +90,9 @@ final class TaskWorkload {
     }
 
     /** The handlers report to the receiver, because one that throws should leave no trace in the state. */
-    @Deterministic(value = "the test records each run", ignore = {Deterministic.Kind.ENVIRONMENT, Deterministic.Kind.UNREPLICATED})
+    @Deterministic(
+            value = "the test records each run",
+            ignore = {Deterministic.Kind.ENVIRONMENT, Deterministic.Kind.UNREPLICATED})
     static class Ticks {
         private final TaskReceiver receiver;
 

@@ -229,7 +229,8 @@ class StacksTests {
 
         member.start(Stacks.jarOf("modulith"));
         assertThat(member.awaitExit()).isNotZero();
-        assertThat(member.output()).contains("Listeners.java:", "ofModule(Placed) of Listeners waits for a transaction");
+        assertThat(member.output())
+                .contains("Listeners.java:", "ofModule(Placed) of Listeners waits for a transaction");
 
         member.start(Stacks.jarOf("modulith"), "--" + WARN);
 

@@ -175,7 +175,8 @@ public final class ApplicationAnalysis {
     }
 
     private void checkInitializers(Reach reach) {
-        reach.sites().forEach(new InputRule(reach, new Settings(reach), Findings.ofInitializers(reach, findings))::check);
+        reach.sites()
+                .forEach(new InputRule(reach, new Settings(reach), Findings.ofInitializers(reach, findings))::check);
     }
 
     /** Only a use in code that is known to run may fail the start. */

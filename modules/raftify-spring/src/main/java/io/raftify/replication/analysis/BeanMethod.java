@@ -38,6 +38,7 @@ record BeanMethod(Class<?> bean, Method method) {
                 .filter(code -> !code.isReviewed(kind) && !Reviews.cover(bean, kind))
                 .flatMap(code -> code.sites().stream())
                 .findFirst()
-                .map(site -> new Finding.Place(replicatedBean, site.place(), site.code().describe(false), null));
+                .map(site -> new Finding.Place(
+                        replicatedBean, site.place(), site.code().describe(false), null));
     }
 }

@@ -50,7 +50,8 @@ final class Catches {
             Pattern.compile("java/util/concurrent/\\w+ (isCompletedExceptionally|state)");
     private static final Pattern SUCCEEDS =
             Pattern.compile("java/util/concurrent/\\w+ completed|reactor/core/publisher/Mono (just|empty)");
-    private static final Pattern KEEPS_CALLBACK = Pattern.compile("\\S+ <init>|java/util/\\w+ (add|put|offer|push|of|asList|entry)");
+    private static final Pattern KEEPS_CALLBACK =
+            Pattern.compile("\\S+ <init>|java/util/\\w+ (add|put|offer|push|of|asList|entry)");
     private static final Pattern RETHROW = Pattern.compile("(re|sneaky|wrapAnd)?[tT]hrow\\w*|propagate\\w*");
 
     /** A call that takes a callback. The receiver counts as the first argument. */
@@ -66,7 +67,9 @@ final class Catches {
     /** The types that the catches around a call take. If the instruction yields a callback, this examines the calls that can run it. */
     Set<Class<?>> around(Site site) {
         return known.computeIfAbsent(
-                site, unused -> endsInDroppedFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
+                site,
+                unused ->
+                        endsInDroppedFuture(site) ? Set.of(Throwable.class) : typesLeadingTo(Catches::isReturn, site));
     }
 
     /** The types that the handlers around a call replace by another exception, which a caller may catch. */

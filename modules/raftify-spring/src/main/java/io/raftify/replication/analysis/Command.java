@@ -17,7 +17,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  * @param key the position of the parameter with the idempotency key; null if it has none
  */
 @NullMarked
-record Command(Class<?> bean, Method method, Atomicity atomicity, @Nullable Integer key) {
+record Command(
+        Class<?> bean,
+        Method method,
+        Atomicity atomicity,
+        @Nullable Integer key) {
 
     /** The commands that the application declares. Those that a bean inherits from raftify, as a journal does, are left out. */
     static List<Command> allIn(Reach reach) {
@@ -30,7 +34,8 @@ record Command(Class<?> bean, Method method, Atomicity atomicity, @Nullable Inte
 
     private static Stream<Command> allOf(Application.Bean bean) {
         return bean.atomicity().entrySet().stream()
-                .map(each -> new Command(bean.type(), each.getKey(), each.getValue(), bean.keys().get(each.getKey())))
+                .map(each -> new Command(
+                        bean.type(), each.getKey(), each.getValue(), bean.keys().get(each.getKey())))
                 .sorted(Comparator.comparing(Command::describe));
     }
 

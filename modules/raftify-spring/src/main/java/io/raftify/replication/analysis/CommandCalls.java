@@ -52,7 +52,8 @@ final class CommandCalls {
         }
         Predicate<Step> isSkipped = isEnd.or(step -> isReviewed(step, kind));
         List<CommandCall> found = new ArrayList<>();
-        for (Step step : paths.allFrom(entry, isSkipped.or(each -> !commandsAt(each).isEmpty()))) {
+        for (Step step :
+                paths.allFrom(entry, isSkipped.or(each -> !commandsAt(each).isEmpty()))) {
             if (step.from() instanceof Call call && !isSkipped.test(step)) {
                 commandsAt(step).forEach(command -> found.add(new CommandCall(call, command)));
             }

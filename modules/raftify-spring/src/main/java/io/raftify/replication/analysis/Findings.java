@@ -132,7 +132,9 @@ final class Findings {
                 bean,
                 site.place(),
                 method.describe(false),
-                isEntry ? null : entry.owner().getSimpleName() + "." + entry.name() + Code.parameters(entry.descriptor()));
+                isEntry
+                        ? null
+                        : entry.owner().getSimpleName() + "." + entry.name() + Code.parameters(entry.descriptor()));
     }
 
     /** The instructions with a finding so far. */

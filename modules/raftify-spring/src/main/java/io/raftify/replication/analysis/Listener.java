@@ -36,9 +36,8 @@ record Listener(BeanMethod method, List<Class<?>> events) {
     }
 
     private static Stream<Listener> allOf(Class<?> bean) {
-        Set<Method> methods = MethodIntrospector.selectMethods(
-                bean, (MethodFilter) method -> AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
-                        || implementsListener(bean, method));
+        Set<Method> methods = MethodIntrospector.selectMethods(bean, (MethodFilter) method ->
+                AnnotatedElementUtils.hasAnnotation(method, EventListener.class) || implementsListener(bean, method));
         return methods.stream()
                 .sorted(Comparator.comparing(Method::toString))
                 .map(method -> new Listener(new BeanMethod(bean, method), eventsOf(bean, method)));

@@ -46,7 +46,8 @@ final class ListenerRule {
             }
         }
         if (!listeners.isEmpty()) {
-            Reach reach = source.reachOf(listeners.keySet().stream().map(BeanMethod::entry).toList());
+            Reach reach = source.reachOf(
+                    listeners.keySet().stream().map(BeanMethod::entry).toList());
             CommandCalls calls = new CommandCalls(reach);
             listeners.keySet().forEach(listener -> checkCommands(listener, calls));
             if (!Listener.handleResync(all, commands.application())) {
@@ -91,8 +92,10 @@ final class ListenerRule {
             Function<Site, Optional<Signature>> entries = reach.entriesTo(
                     entry -> entry.equals(listener.entry()) && !Reviews.cover(entry.owner(), cause.kind()),
                     code -> code.isReviewed(cause.kind()) || isReplicated(code));
-            writes.all().forEach((site, cache) -> entries.apply(site)
-                    .ifPresent(entry -> found.add(new Finding(Findings.placeOf(bean, site, entry), cause.problem(cache)))));
+            writes.all()
+                    .forEach((site, cache) -> entries.apply(site)
+                            .ifPresent(entry ->
+                                    found.add(new Finding(Findings.placeOf(bean, site, entry), cause.problem(cache)))));
         });
     }
 

@@ -44,8 +44,8 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
     private static final Pattern PART = Pattern.compile(
             "(java/util/(?!stream/)\\S+|io/raftify/replication/StoredMap) (?!toArray|toString|clone|hashCode|<init>)");
 
-    private static final Pattern KEEPS =
-            Pattern.compile("(java/util|org/springframework/util|com/google/common/collect)/(?!stream/)\\S+ (add|offer|push|put|set)");
+    private static final Pattern KEEPS = Pattern.compile(
+            "(java/util|org/springframework/util|com/google/common/collect)/(?!stream/)\\S+ (add|offer|push|put|set)");
     /** They ask an object who it is, or look at it for the duration of the call. */
     private static final Pattern LOOK = Pattern.compile("\\S+ (equals|requireNonNull|notNull)");
 

@@ -50,7 +50,8 @@ record QueryResultRule(Reach commands, Reach queries) {
         if (!seen.add(type.getType()) || raw == Class.class) {
             return Stream.empty();
         }
-        Stream<ResolvableType> elements = type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
+        Stream<ResolvableType> elements =
+                type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
         Stream<ResolvableType> components = Stream.ofNullable(raw.getRecordComponents())
                 .flatMap(Stream::of)
                 .map(component -> ResolvableType.forMethodReturnType(component.getAccessor()));
@@ -77,16 +78,20 @@ record QueryResultRule(Reach commands, Reach queries) {
                         .flatMap(type -> Stream.of(type.getNestMembers()))
                         .distinct()
                         .flatMap(type -> callersIn(type, bean, query))
-                        .allMatch(caller -> caller.is(Opcodes.ACC_BRIDGE) || commands.runs(caller) || queries.runs(caller));
+                        .allMatch(caller ->
+                                caller.is(Opcodes.ACC_BRIDGE) || commands.runs(caller) || queries.runs(caller));
     }
 
     private Stream<Code> callersIn(Class<?> type, Class<?> bean, Method query) {
-        Set<String> owners = Classes.withSupertypes(bean).map(Type::getInternalName).collect(Collectors.toSet());
+        Set<String> owners =
+                Classes.withSupertypes(bean).map(Type::getInternalName).collect(Collectors.toSet());
         Predicate<Handle> isQuery = target -> owners.contains(target.getOwner())
                 && (target.getName() + target.getDesc()).equals(Classes.signature(query));
         return Stream.ofNullable(commands.files().find(Type.getInternalName(type), type))
                 .flatMap(file -> file.methods.stream()
-                        .filter(method -> Instructions.of(method).flatMap(Instructions::targets).anyMatch(isQuery))
+                        .filter(method -> Instructions.of(method)
+                                .flatMap(Instructions::targets)
+                                .anyMatch(isQuery))
                         .map(method -> commands.files().code(file, method)));
     }
 }

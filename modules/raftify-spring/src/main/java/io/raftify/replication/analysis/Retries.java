@@ -19,7 +19,8 @@ record Retries(BeanMethod method, Application application) {
     boolean includeUnknownOutcome() {
         MergedAnnotation<?> framework = method.annotationOrThatOfClass(Retryable.class.getName());
         MergedAnnotation<?> library = method.annotationOrThatOfClass(SPRING_RETRY);
-        return (framework.isPresent() && frameworkRetries(framework)) || (library.isPresent() && libraryRetries(library));
+        return (framework.isPresent() && frameworkRetries(framework))
+                || (library.isPresent() && libraryRetries(library));
     }
 
     private boolean frameworkRetries(MergedAnnotation<?> retryable) {
@@ -62,8 +63,7 @@ record Retries(BeanMethod method, Application application) {
                     .filter(predicate::isInstance)
                     .findFirst()
                     .orElseGet(() -> BeanUtils.instantiateClass(predicate));
-            return ((MethodRetryPredicate) instance)
-                    .shouldRetry(method.method(), application.unknownOutcome());
+            return ((MethodRetryPredicate) instance).shouldRetry(method.method(), application.unknownOutcome());
         } catch (RuntimeException unavailable) {
             return true;
         }

@@ -1,9 +1,7 @@
 package io.raftify.replication.analysis;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the rules over the code of commands and queries. */

@@ -29,13 +29,15 @@ final class TransactionRule {
     TransactionRule(Reach commands) {
         this.commands = commands;
         this.methods = commands.application().transactionalMethods().stream()
-                .filter(each -> commands.applicationCode().contains(each.method().getDeclaringClass()))
+                .filter(each ->
+                        commands.applicationCode().contains(each.method().getDeclaringClass()))
                 .toList();
     }
 
     /** @param ownForm the interface of beans that serialize themselves */
     List<Finding> check(Class<?> ownForm) {
-        List<Method> wanted = Command.allIn(commands).stream().map(Command::method).toList();
+        List<Method> wanted =
+                Command.allIn(commands).stream().map(Command::method).toList();
         List<Signature> entries = methods.stream()
                 .filter(each -> each.writes() && !runsInCommands(each.method()))
                 .map(each -> CallGraph.signatureOf(each.bean(), each.method()))
@@ -86,6 +88,7 @@ final class TransactionRule {
     private boolean runsOutsideTransaction(Method method) {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class)
-                || methods.stream().anyMatch(each -> !each.writes() && each.method().equals(method));
+                || methods.stream()
+                        .anyMatch(each -> !each.writes() && each.method().equals(method));
     }
 }

@@ -20,8 +20,8 @@ import org.springframework.util.ReflectionUtils;
 @NullMarked
 record ViewRule(Reach reach) {
 
-    private static final Pattern WRAPS =
-            Pattern.compile("(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable");
+    private static final Pattern WRAPS = Pattern.compile(
+            "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable");
     private static final Pattern VIEWS = Pattern.compile(
             "java/util/\\S+ (keySet|navigableKeySet|values|entrySet|sub\\w+|head\\w+|tail\\w+|descending\\w+)\\(");
 
@@ -46,8 +46,10 @@ record ViewRule(Reach reach) {
         boolean createsViews = Stream.ofNullable(reach.files().find(Type.getInternalName(owner), owner))
                 .flatMap(file -> file.methods.stream())
                 .flatMap(Instructions::of)
-                .anyMatch(each -> each instanceof MethodInsnNode call && isView(call.owner + " " + call.name + call.desc));
-        return Stream.concat(createsViews ? reach.assignments(field).stream() : Stream.empty(), reach.writes(field).stream())
+                .anyMatch(each ->
+                        each instanceof MethodInsnNode call && isView(call.owner + " " + call.name + call.desc));
+        return Stream.concat(
+                        createsViews ? reach.assignments(field).stream() : Stream.empty(), reach.writes(field).stream())
                 .distinct();
     }
 
@@ -73,7 +75,8 @@ record ViewRule(Reach reach) {
     private Stream<Field> originalsOf(Call view, Field field, Site assignment) {
         return valuesBehind(view.arguments().get(0), call -> call.is(VIEWS))
                 .flatMap(wrapped -> holdersOf(wrapped, assignment.code()))
-                .filter(original -> !view.is(WRAPS) || (!original.equals(field) && !isReplacedAfter(assignment, original)));
+                .filter(original ->
+                        !view.is(WRAPS) || (!original.equals(field) && !isReplacedAfter(assignment, original)));
     }
 
     /** The sources of a value in its own method and in the getters that this one calls, without following fields. */

@@ -133,9 +133,7 @@ record WriteRule(Reach reach, Findings findings) {
         if (!(site instanceof Call call)) {
             return null;
         }
-        return changesFirstArgument(call)
-                ? into(call.arguments().get(0), "by " + call.name() + "()")
-                : null;
+        return changesFirstArgument(call) ? into(call.arguments().get(0), "by " + call.name() + "()") : null;
     }
 
     /** Whether the assignment only initializes an object, or sets a field that holds no data. */

@@ -58,9 +58,10 @@ final class CallerTransactions {
         String problem = "The " + command + " was called inside "
                 + (transaction.isEmpty() ? "a database transaction" : "the database transaction of " + transaction)
                 + ", before its commit. A rollback would not undo the command, and its effects could run before the commit.";
-        String remedy = "Call the command before the transaction, and write the rows from an effect or a journal. Otherwise insert a row"
-                + " into an outbox table and relay it, or call the command in afterCommit. See docs/database.md. If the command may"
-                + " stay applied after a rollback, mark the calling method @Deterministic(value = \"why\", ignore = Kind.TRANSACTION).";
+        String remedy =
+                "Call the command before the transaction, and write the rows from an effect or a journal. Otherwise insert a row"
+                        + " into an outbox table and relay it, or call the command in afterCommit. See docs/database.md. If the command may"
+                        + " stay applied after a rollback, mark the calling method @Deterministic(value = \"why\", ignore = Kind.TRANSACTION).";
         if (level.get() == DeterminismCheck.STRICT) {
             throw new IllegalStateException(problem + " So the command was not sent. " + remedy);
         }
@@ -103,9 +104,11 @@ final class CallerTransactions {
     }
 
     private static boolean isReviewed(ReplicatedMethod command) {
-        Stream<AnnotatedElement> callers = STACK
-                .walk(frames -> frames.flatMap(CallerTransactions::declarationsOf).toList())
-                .stream();
+        Stream<AnnotatedElement> callers =
+                STACK
+                        .walk(frames -> frames.flatMap(CallerTransactions::declarationsOf)
+                                .toList())
+                        .stream();
         return Stream.concat(Stream.of(command.method(), command.method().getDeclaringClass()), callers)
                 .anyMatch(each -> Reviews.cover(each, Deterministic.Kind.TRANSACTION));
     }

@@ -23,7 +23,6 @@ import org.springframework.aop.target.AbstractBeanFactoryBasedTargetSource;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -74,7 +73,8 @@ final class ReboundBeans {
         if (!ClassUtils.isPresent(REBINDER, loader)) {
             return Optional.empty();
         }
-        Object rebinder = beanFactory.getBeanProvider(ClassUtils.resolveClassName(REBINDER, loader))
+        Object rebinder = beanFactory
+                .getBeanProvider(ClassUtils.resolveClassName(REBINDER, loader))
                 .getIfUnique();
         return Optional.ofNullable(rebinder).map(found -> new ReboundBeans(beanFactory, new BeanWrapperImpl(found)));
     }

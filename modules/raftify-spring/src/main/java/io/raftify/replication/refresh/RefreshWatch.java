@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,7 +44,8 @@ public final class RefreshWatch implements SmartApplicationListener {
         this.node = node;
         this.beans = beans;
         this.settings = settings;
-        this.anyRebound = settings.stream().anyMatch(setting -> !beans.thatChange(setting).isEmpty());
+        this.anyRebound =
+                settings.stream().anyMatch(setting -> !beans.thatChange(setting).isEmpty());
         settings.forEach(setting -> values.put(setting.name(), setting.value()));
     }
 
@@ -57,7 +56,8 @@ public final class RefreshWatch implements SmartApplicationListener {
         }
         warnOfScopedBeans(settings);
         try {
-            // Listeners of the same order run as they were added, so this one follows the listener that binds the beans again.
+            // Listeners of the same order run as they were added, so this one follows the listener that binds the beans
+            // again.
             ReboundBeans.of(context.getBeanFactory())
                     .ifPresent(beans -> context.addApplicationListener(new RefreshWatch(node, beans, settings)));
         } catch (RuntimeException | LinkageError failure) {

@@ -58,8 +58,7 @@ final class AdviceCheck {
                 .toList();
         List<Finding> findings = received.stream()
                 .flatMap(call -> advice.check(call, bean, type, replicated).stream()
-                        .flatMap(problem -> Stream.ofNullable(call.place())
-                                .map(place -> new Finding(place, problem))))
+                        .flatMap(problem -> Stream.ofNullable(call.place()).map(place -> new Finding(place, problem))))
                 .toList();
         if (!received.isEmpty() && NestedAdvice.hasLimit(bean) && reachesReplicatedBean(type)) {
             received.forEach(call -> advice.warnOfDeadlock(bean, type, call.method(), replicated));

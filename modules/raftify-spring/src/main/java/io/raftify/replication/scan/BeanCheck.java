@@ -1,7 +1,6 @@
 package io.raftify.replication.scan;
 
 import io.raftify.annotation.CommandContext;
-import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.StreamedState;
 import io.raftify.replication.codec.Codecs;

@@ -1,11 +1,9 @@
 package io.raftify.replication.scan;
 
-import io.raftify.annotation.Deterministic;
 import io.raftify.replication.ReplicatedBeanException;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.Application;
 import io.raftify.replication.analysis.ApplicationAnalysis;
-import io.raftify.replication.analysis.Finding;
 import io.raftify.replication.analysis.Inspection;
 import io.raftify.replication.analysis.Inspection.Refusal;
 import io.raftify.replication.model.CheckedBean;

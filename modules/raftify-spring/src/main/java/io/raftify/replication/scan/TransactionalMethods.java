@@ -40,13 +40,15 @@ final class TransactionalMethods {
         return Stream.of(proxy.getAdvisors())
                 .map(Advisor::getAdvice)
                 .filter(TransactionInterceptor.class::isInstance)
-                .flatMap(advice -> Stream.ofNullable(((TransactionInterceptor) advice).getTransactionAttributeSource()));
+                .flatMap(
+                        advice -> Stream.ofNullable(((TransactionInterceptor) advice).getTransactionAttributeSource()));
     }
 
     private static void add(Class<?> bean, TransactionAttributeSource source, List<TransactionalMethod> found) {
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(bean, ReflectionUtils.USER_DECLARED_METHODS)) {
-            TransactionAttribute attribute =
-                    (method.getModifiers() & NOT_INTERCEPTED) == 0 ? source.getTransactionAttribute(method, bean) : null;
+            TransactionAttribute attribute = (method.getModifiers() & NOT_INTERCEPTED) == 0
+                    ? source.getTransactionAttribute(method, bean)
+                    : null;
             if (attribute == null) {
                 continue;
             }

@@ -31,8 +31,8 @@ class FailedAtomicCheckTests {
     void theOtherChecksFinishAndNoCodeCountsAsUnread(CapturedOutput output) {
         context().run(context -> {
             Codecs codecs = new Codecs(new CborCommandCodec(new CborFormat()), List.of());
-            Application.Bean bean =
-                    new Application.Bean(Idle.class, new Idle(), new UnreadableAtomicity(), Map.of(), Set.of(), Set.of());
+            Application.Bean bean = new Application.Bean(
+                    Idle.class, new Idle(), new UnreadableAtomicity(), Map.of(), Set.of(), Set.of());
             ApplicationAnalysis analysis = new ApplicationAnalysis(new ClassFiles(), StreamedState.class);
 
             analysis.follow(new ContextObjects(context.getBeanFactory(), List.of(bean), codecs));
