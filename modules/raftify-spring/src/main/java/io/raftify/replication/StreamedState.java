@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The bytes go to the disk as they are written and come from there as they are read: a snapshot does not hold them in memory,
  * and there may be as many as the disk has room for. They are part of the persistent format, so begin them with a version
  * of your own. An atomic command that can change this state first calls {@link #snapshot}. If that command throws, the
- * bytes are written into the heap and restored.
+ * bytes are written and restored, through a temporary file in the data directory if they exceed 1 MiB.
  *
  * <pre>{@code
  * @Component
@@ -56,7 +56,8 @@ public interface StreamedState {
     /**
      * A digest of the state as it is now, the same on every member whose state is the same. Called while no command runs.
      * Members compare it to find out whether they have diverged; null leaves the state out of that. A bean that does not
-     * override this method causes the warning {@code checkSkipped}.
+     * override this method causes the warning {@code checkSkipped}. It also tells whether an inner command has changed the state before
+     * its exception was caught, so it must cover the whole state.
      */
     default byte @Nullable [] digest() {
         return null;

@@ -2,10 +2,13 @@ package io.raftify.replication.atomic;
 
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.StreamedPart;
 import io.raftify.replication.undo.Failures;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -25,7 +28,7 @@ final class SavedStreams {
 
     private static final class Saved {
         final ReplicatedBean bean;
-        final StateSnapshot snapshot;
+        @Nullable StateSnapshot snapshot;
 
         /** Whether a command of this bean has run. Unlike the reach of a command, that is the same in every build. */
         boolean entered;
@@ -34,12 +37,22 @@ final class SavedStreams {
             this.bean = bean;
             this.snapshot = snapshot;
         }
+
+        /** The snapshot refers to the old state, which must not fill the heap during the restore. */
+        StateSnapshot takeSnapshot() {
+            StateSnapshot taken = Objects.requireNonNull(snapshot);
+            snapshot = null;
+            return taken;
+        }
     }
 
     private final CostlySaves costs;
+    private final Path directory;
     private final Map<String, Saved> byBean = new LinkedHashMap<>();
 
-    SavedStreams(CostlySaves costs) {
+    /** @param directory holds the bytes of a large state during a rollback */
+    SavedStreams(CostlySaves costs, Path directory) {
+        this.directory = directory;
         this.costs = costs;
     }
 
@@ -58,14 +71,34 @@ final class SavedStreams {
         saved.entered |= bean.name().equals(command.beanName());
     }
 
-    /** Returns a test that tells later whether the streamed state has changed. A state that cannot be serialized counts as changed. */
+    /**
+     * Returns a test that tells later whether the streamed state has changed. A state that cannot be serialized counts as changed. The
+     * bean's digest decides if it has one, because the bytes of equal states can differ, as with a hash table.
+     */
     static BooleanSupplier watch(ReplicatedBean bean) {
+        byte[] digest = digestOf(bean);
+        if (digest != null) {
+            return () -> !Arrays.equals(digest, digestOf(bean));
+        }
         StateSnapshot snapshot = snapshotOf(bean);
         return () -> {
-            FastByteArrayOutputStream before = bytesOf(snapshot, bean);
-            FastByteArrayOutputStream now = bytesOf(snapshotOf(bean), bean);
-            return before == null || now == null || !Arrays.equals(before.toByteArrayUnsafe(), now.toByteArrayUnsafe());
+            HashedOutput before = new HashedOutput();
+            HashedOutput now = new HashedOutput();
+            return !write(snapshot, bean, before)
+                    || !write(snapshotOf(bean), bean, now)
+                    || !Arrays.equals(before.wholeHash(), now.wholeHash());
         };
+    }
+
+    /** Null also if the bean's code fails. */
+    private static byte @Nullable [] digestOf(ReplicatedBean bean) {
+        try {
+            byte[] digest = streamOf(bean).digest();
+            return digest == null ? null : digest.clone();
+        } catch (Throwable failure) {
+            Failures.requireShared(failure);
+            return null;
+        }
     }
 
     /** A failure matters only if the command throws. It may be the very command that mends the state. */
@@ -101,35 +134,39 @@ final class SavedStreams {
     }
 
     /** Even unchanged bytes need a restore, which may rebuild an index of the replicated fields. */
-    private static boolean restore(Saved saved) {
-        FastByteArrayOutputStream before = bytesOf(saved.snapshot, saved.bean);
-        if (before == null) {
-            return !saved.entered;
-        }
+    private boolean restore(Saved saved) {
+        SpilledBytes before = new SpilledBytes(directory);
         try {
-            streamOf(saved.bean).restore(before.getInputStream());
+            return write(saved.takeSnapshot(), saved.bean, before) ? restore(saved.bean, before) : !saved.entered;
+        } finally {
+            before.release();
+        }
+    }
+
+    private static boolean restore(ReplicatedBean bean, SpilledBytes bytes) {
+        try {
+            streamOf(bean).restore(bytes.read());
             return true;
         } catch (Throwable failure) {
             Failures.requireShared(failure);
             log.error(
                     "A rollback is incomplete, because restore() of the bean '{}' has failed.",
-                    saved.bean.name(),
+                    bean.name(),
                     failure);
             return false;
         }
     }
 
-    /** Null if the bean's code fails. */
-    private static @Nullable FastByteArrayOutputStream bytesOf(StateSnapshot snapshot, ReplicatedBean bean) {
-        FastByteArrayOutputStream bytes = new FastByteArrayOutputStream();
+    /** Returns false if the bean's code fails. */
+    private static boolean write(StateSnapshot snapshot, ReplicatedBean bean, OutputStream bytes) {
         try {
             snapshot.writeTo(bytes);
-            return bytes;
+            return true;
         } catch (Throwable failure) {
             Failures.requireShared(failure);
             log.error(
                     "The snapshot of the bean '{}' has failed after an exception of a command.", bean.name(), failure);
-            return null;
+            return false;
         }
     }
 }

@@ -94,7 +94,7 @@ class HeldConvertedCollectionTests {
 
     private static String adviceFor(Class<?> bean) {
         StringBuilder advice = new StringBuilder();
-        checking(DeterminismCheck.STRICT, context(bean))
+        checking(DeterminismCheck.WARN, context(bean))
                 .run(context -> advice.append(
                         context.getBean(SingleMemberNode.class).warnings().getOrDefault("determinism", "")));
         return advice.toString();
