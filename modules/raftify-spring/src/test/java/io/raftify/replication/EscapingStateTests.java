@@ -34,6 +34,9 @@ class EscapingStateTests {
                     final List<AutoCloseable> resources = new ArrayList<>();
                     void register(Observer observer) { observers.add(observer); }
                     void subscribe(String topic, Observer observer) { byTopic.computeIfAbsent(topic, none -> new ArrayList<>()).add(observer); }
+                    record Subscription(Observer observer) {}
+                    final List<Subscription> subscriptions = new ArrayList<>();
+                    void wrap(Observer observer) { subscriptions.add(new Subscription(observer)); }
                     void keep(T each) { any.add(each); }
                     void closeLater(AutoCloseable resource) { resources.add(resource); }
                 }
@@ -59,6 +62,7 @@ class EscapingStateTests {
             strings = {
                 "registry.register(this);",
                 "registry.subscribe(\"items\", this);",
+                "registry.wrap(this);",
                 "registry.keep(this);",
                 "registry.observers.add(this);"
             })
@@ -112,6 +116,7 @@ class EscapingStateTests {
                 "Iterator<String> all() { return items.iterator(); }",
                 "ListIterator<String> all() { return items.listIterator(); }",
                 "java.util.function.Supplier<List<String>> all() { return () -> items; }",
+                "Iterable<String> all() { return items::iterator; }",
                 "Check all() { return items::contains; }",
                 "Optional<Runnable> all() { return Optional.of(items::size); }",
                 "Cursor all() { return new Cursor(1, items.iterator()); }"

@@ -50,6 +50,7 @@ class ListenerFindingsTests {
                     final Map<String, Long> counts = new HashMap<>();
                     final Map<String, AtomicLong> meters = new HashMap<>();
                     final Map<String, java.util.concurrent.CompletableFuture<Sold>> waiting = new HashMap<>();
+                    final Map<String, #data.domain.Page<String>> pages = new HashMap<>();
                     final List<Sold> received = new ArrayList<>();
                     final #cache.Cache cache = new #cache.concurrent.ConcurrentMapCache("prices");
                 }
@@ -67,6 +68,9 @@ class ListenerFindingsTests {
                 "@Async @EventListener void on(Sold event) { shop.bonus(); }",
                 "@EventListener void on(Change event) { helper.bonus(); }",
                 "@EventListener(Sold.class) void on() { java.util.concurrent.CompletableFuture.runAsync(shop::bonus); }",
+                "@EventListener void on(Sold event) { shop.keyed(event.id()); }",
+                "@LeaderOnly @EventListener public void on(Sold event) { shop.bonus(); }",
+                "@Async @EventListener void on(Sold event) { shop.keyed(event.id() + System.currentTimeMillis()); }",
                 "@Async @EventListener void on(Sold event) { shop.keyed(null); }",
                 "@Async @EventListener void on(Sold event) { shop.keyed(UUID.randomUUID().toString()); }"
             })
@@ -78,6 +82,11 @@ class ListenerFindingsTests {
     @ValueSource(
             strings = {
                 "@Async @EventListener void on(Sold event) { shop.keyed(\"bonus-\" + event.id()); shop.price(); }",
+                "@EventListener void on(Sold event) { java.util.concurrent.CompletableFuture.runAsync(() -> shop.keyed(event.id())); }",
+                "@EventListener void on(Sold event) { prices.clear(); } @EventListener void any(Object event) { if (event instanceof Resync) prices.clear(); }",
+                "final Map<String, Set<String>> users = new HashMap<>(); void watch(String id, String user) { users.computeIfAbsent(id, none -> new HashSet<>()).add(user); } @EventListener void on(Sold event) { for (String user : users.remove(event.id())) System.out.println(user); }",
+                "final Map<String, Long> sent = new HashMap<>(); @EventListener void on(Sold event) { if (!sent.containsKey(event.id())) sent.put(event.id(), System.nanoTime()); }",
+                "final Map<String, BigDecimal> sums = new HashMap<>(); @EventListener void on(Sold event) { sums.merge(event.id(), BigDecimal.ONE, BigDecimal::add); }",
                 "@Async @EventListener void on(Saved event) { shop.bonus(); }",
                 "@Async @LeaderOnly @EventListener public void on(Sold event) { shop.bonus(); }",
                 "@TransactionalEventListener(fallbackExecution = true) void on(Sold event) {}",
@@ -113,6 +122,9 @@ class ListenerFindingsTests {
                 "prices.clear();",
                 "counts.put(event.id(), shop.price().cents());",
                 "groups.computeIfAbsent(event.id(), none -> new ArrayList<>()).add(event.id());",
+                "prices.keySet().removeIf(event.id()::equals);",
+                "prices.entrySet().removeIf(entry -> entry.getKey().equals(event.id()));",
+                "pages.remove(event.id());",
                 "cache.evict(event.id());",
                 "helper.evict(event.id());"
             })
@@ -126,6 +138,7 @@ class ListenerFindingsTests {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "counts.putIfAbsent(event.id(), 0L); counts.put(event.id(), counts.get(event.id()) + 1);",
                 "received.add(event);",
                 "counts.merge(event.id(), 1L, Long::sum);",
                 "counts.put(event.id(), counts.getOrDefault(event.id(), 0L) + 1);",
@@ -136,6 +149,17 @@ class ListenerFindingsTests {
             })
     void aListenerThatCountsOrNotifiesStarts(String code) throws IOException {
         assertStarts(listeners("@EventListener void on(Sold event) {" + code + "}"));
+    }
+
+    @Test
+    void aMapThatTheListenerReadsIsACacheIfOtherCodeReadsItToo() throws IOException {
+        String members = """
+                final Map<String, Price> known = new HashMap<>();
+                Price find(String id) { return known.computeIfAbsent(id, missing -> shop.price()); }
+                @EventListener void on(Sold event) { if (known.containsKey(event.id())) known.remove(event.id()); }
+                """;
+
+        assertRefused(listeners(members), "Listeners.known", "stays stale");
     }
 
     @Test

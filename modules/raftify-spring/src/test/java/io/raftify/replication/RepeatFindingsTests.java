@@ -52,6 +52,7 @@ class RepeatFindingsTests {
     @ValueSource(
             strings = {
                 "@Scheduled(fixedDelay = 1000)",
+                "@Daily @Deterministic(value = \"\", ignore = Kind.REPEAT)",
                 "@Daily",
                 "@Scheduled(cron = \"@daily\") @Scheduled(cron = \"@hourly\")"
             })
@@ -139,5 +140,43 @@ class RepeatFindingsTests {
             })
     void aKeyThatNoRetryNeedsStarts(String members) throws IOException {
         assertStarts(bank("", members));
+    }
+
+    private ApplicationContextRunner caller(String annotation, String code) throws IOException {
+        return new CheckedApp(directory, """
+                @#resilience.annotation.EnableResilientMethods public static class Cards {
+                    @ReplicatedState long charged;
+                    @ReplicatedCommand("charge") public void charge(@IdempotencyKey String key) { charged++; }
+                    @ReplicatedCommand("fee") public void fee() { charged++; }
+                }
+                public static class Checkout {
+                    @Autowired Cards cards;
+                    @#resilience.annotation.Retryable%s public void pay(String order) { %s }
+                }
+                """.formatted(annotation, code)).context("Cards", "Checkout");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cards.fee();", "cards.charge(null);", "cards.charge(UUID.randomUUID().toString());"})
+    void aRetriedCallerWithoutAStableKeyFailsTheStart(String code) throws IOException {
+        assertRefused(caller("", code), "inside a @Retryable method", "[REPEAT]");
+        assertStarts(caller("(java.io.UncheckedIOException.class)", code));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cards.charge(order);",
+                "try { cards.fee(); } catch (io.raftify.node.OutcomeUnknownException unknown) {}"
+            })
+    void aRetriedCallerThatChargesOnceStarts(String code) throws IOException {
+        assertStarts(caller("", code));
+    }
+
+    @Test
+    void leaderOnlyCannotSkipACommandWithAResult() throws IOException {
+        assertRefused(
+                bank("", "@Daily @LeaderOnly @ReplicatedCommand(\"add\") public long add() { return ++total; }"),
+                "return void");
     }
 }

@@ -97,6 +97,7 @@ class TransactionFindingsTests {
                 "@Transactional public void buy() { helper.afterCommit(() -> tickets.take(null)); }",
                 "@Transactional public void buy() { #transaction.support.TransactionSynchronizationManager.registerSynchronization(new #transaction.support.TransactionSynchronization() { public void afterCommit() { tickets.take(null); } }); }",
                 "@Transactional public void buy() { java.util.concurrent.CompletableFuture.runAsync(helper::take); }",
+                "@Transactional public void buy() { if (#transaction.support.TransactionSynchronizationManager.isActualTransactionActive()) helper.afterCommit(helper::take); else helper.take(); }",
                 "@Transactional public void buy() { tickets.count(); }",
                 "@Deterministic(value = \"a hold expires\", ignore = Kind.TRANSACTION) @Transactional public void buy() { helper.take(); }",
                 "@ReplicatedCommand(\"buy\") public void buy() { inner(); } @Transactional protected void inner() { tickets.take(null); }"

@@ -149,7 +149,7 @@ public final class ApplicationAnalysis {
             addFindings(() -> new ViewRule(commands).check());
             addFindings(() -> new QueryResultRule(commands, queries).check());
             addFindings(() -> new ListenerRule(commands).check(beyond));
-            addFindings(() -> new TransactionRule(commands).check(ownForm));
+            addFindings(() -> new CallerRule(commands).check(ownForm));
             addFindings(() -> new ExceptionRule(commands).check());
         } catch (RuntimeException | LinkageError unreadable) {
             unread.add(Collaborators.describe(unreadable));

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Async;
 
 /** A method with the class of its bean. The annotations of optional libraries are found by their names. */
 @NullMarked
@@ -30,6 +31,10 @@ record BeanMethod(Class<?> bean, Method method) {
         return own.isPresent()
                 ? own
                 : MergedAnnotations.from(bean, SearchStrategy.TYPE_HIERARCHY).get(name);
+    }
+
+    boolean isAsync() {
+        return annotationOrThatOfClass(Async.class.getName()).isPresent();
     }
 
     /** The first line of the method. Empty if it suppresses that kind of finding, or has no code. */

@@ -259,17 +259,24 @@ enum Cause {
             "calls a command inside a database transaction",
             "a rollback does not undo the command, and its effects can run before the commit.",
             "Call the command before the transaction, and write the rows from an effect or a journal. Otherwise insert a row into an"
-                    + " outbox table and relay it, or call the command in afterCommit. See docs/database.md."),
+                    + " outbox table and relay it, or call the command in afterCommit. If the method writes no rows, remove @Transactional."
+                    + " See docs/database.md."),
     SCHEDULED_COMMAND(
             Kind.REPEAT,
             "is a command that Spring schedules",
             "every member sends it, so it runs once for each member.",
-            "Add @LeaderOnly. If no run may be skipped or repeated, make it a @ReplicatedTimer with a cron expression instead."),
+            "Add @LeaderOnly, and let it return void. If no run may be skipped or repeated, make it a @ReplicatedTimer with a cron expression instead."),
     RETRIED_COMMAND(
             Kind.REPEAT,
             "is a command without an idempotency key that Spring retries",
             "after a timeout the command may have run, so the retry runs it twice.",
             "Add a parameter with @IdempotencyKey. Otherwise retry only on ProposalRejectedException, after which the command has not run."),
+    RETRIED_CALL(
+            Kind.REPEAT,
+            "calls a command without a stable idempotency key inside a @Retryable method",
+            "after a timeout the command may have run, so the retry runs it twice.",
+            "Pass an @IdempotencyKey that is the same in each attempt. Otherwise retry only on ProposalRejectedException, after which the"
+                    + " command has not run."),
     IGNORED_KEY(
             Kind.REPEAT,
             "passes an idempotency key inside a command that has none",

@@ -4,14 +4,19 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.CallGraph.Access;
 import io.raftify.replication.analysis.CallGraph.Body;
+import io.raftify.replication.analysis.CallGraph.Instance;
 import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.CommandPaths.Step;
+import io.raftify.replication.bytecode.Classes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedMultiValueMap;
@@ -21,10 +26,16 @@ import org.springframework.util.MultiValueMap;
 @NullMarked
 final class CommandCalls {
 
-    /** @param call the instruction in the source code that calls the command */
-    record CommandCall(Call call, Command command) {}
+    /**
+     * One way to a command.
+     *
+     * @param call the instruction in the source code that calls the command
+     * @param caught the exceptions that the catches on that way take
+     */
+    record CommandCall(Call call, Command command, Set<Class<?>> caught) {}
 
-    private static final Pattern RANDOM_ID = Pattern.compile("java/util/UUID randomUUID");
+    private static final Pattern VARIES = Pattern.compile(
+            "java/util/UUID randomUUID|java/lang/System (currentTimeMillis|nanoTime)|java/time/\\w+ now");
 
     private final Reach reach;
     private final MultiValueMap<Node, Command> byBody = new LinkedMultiValueMap<>();
@@ -55,7 +66,7 @@ final class CommandCalls {
         for (Step step :
                 paths.allFrom(entry, isSkipped.or(each -> !commandsAt(each).isEmpty()))) {
             if (step.from() instanceof Call call && !isSkipped.test(step)) {
-                commandsAt(step).forEach(command -> found.add(new CommandCall(call, command)));
+                commandsAt(step).forEach(command -> found.add(new CommandCall(call, command, step.caught())));
             }
         }
         return found;
@@ -86,6 +97,33 @@ final class CommandCalls {
                 && origins.stream().allMatch(origin -> origin.opcode() == Opcodes.ACONST_NULL || isPassedOn(origin));
     }
 
+    /** Whether two calls with the same input count as two commands. */
+    boolean lacksStableKey(CommandCall found) {
+        return lacksKey(found) || hasVaryingKey(found);
+    }
+
+    /** Whether the step may run later or on another thread, as an object's method, a lambda or an {@code @Async} method may. */
+    static boolean mayRunElsewhere(Step step) {
+        if (step.node() instanceof Instance || step.node() instanceof Access) {
+            return true;
+        }
+        if (step.from() instanceof Call call && call.isLater() && !Program.runsAtOnce(call)) {
+            return true;
+        }
+        return behindProxy(step).anyMatch(BeanMethod::isAsync);
+    }
+
+    /** The method of the step, unless it is called on {@code this}. */
+    static Stream<BeanMethod> behindProxy(Step step) {
+        if (!(step.node() instanceof Body body)
+                || (step.from() instanceof Call call && call.code().isThis(call.receiver()))) {
+            return Stream.empty();
+        }
+        Class<?> bean = body.owner().isAssignableFrom(step.receiver()) ? step.receiver() : body.owner();
+        return Classes.declared(body.owner(), body.method().name + body.method().desc)
+                .map(method -> new BeanMethod(bean, method));
+    }
+
     /** A trace continues from an argument to the callers, unless the value can also come from outside. */
     private boolean isPassedOn(Site origin) {
         Code method = origin.code();
@@ -94,13 +132,13 @@ final class CommandCalls {
                 && reach.callers(method).stream().noneMatch(Call::isLater);
     }
 
-    /** Whether the key is made from a random id, so that it is another one in each call. */
-    boolean hasRandomKey(CommandCall found) {
+    /** Whether the key is made from a random id or from the time, so that it is another one in each call. */
+    private boolean hasVaryingKey(CommandCall found) {
         SourceValue key = keyOf(found);
         return key != null
                 && new Trace(reach, key)
                         .originsBy(Call::arguments).stream()
-                                .anyMatch(origin -> origin instanceof Call call && call.is(RANDOM_ID));
+                                .anyMatch(origin -> origin instanceof Call call && call.is(VARIES));
     }
 
     private static @Nullable SourceValue keyOf(CommandCall found) {

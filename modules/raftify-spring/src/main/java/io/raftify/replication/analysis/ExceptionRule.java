@@ -93,7 +93,9 @@ final class ExceptionRule {
 
     /** No caller gets a command's {@code Error} as it is, so its fields make no difference. */
     private Map<Field, String> unfitFieldsOf(Class<?> type) {
-        return Exception.class.isAssignableFrom(type) && reach.applicationCode().contains(type)
+        return Exception.class.isAssignableFrom(type)
+                        && reach.applicationCode().contains(type)
+                        && !Reviews.cover(type, Kind.EXCEPTION)
                 ? unfit.computeIfAbsent(type, reach.application()::unfitFieldsOf)
                 : Map.of();
     }

@@ -1,5 +1,6 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.replication.bytecode.ApplicationCode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -67,12 +68,23 @@ record Listener(BeanMethod method, List<Class<?>> events) {
                 : event.toClass();
     }
 
-    /** Whether a listener, or a lambda that a {@code @Bean} method returns, is declared for {@code Resync}. */
-    static boolean handleResync(List<Listener> listeners, Application application) {
+    /** Whether a listener tests for {@code Resync}, or is declared for it. A lambda that a {@code @Bean} method returns counts too. */
+    static boolean handleResync(List<Listener> listeners, Application application, ClassFiles files) {
+        if (listeners.stream().anyMatch(listener -> listener.testsForResync(files))) {
+            return true;
+        }
         Stream<Class<?>> ofLambdas = application.factoryMethods().stream()
                 .map(factory -> ResolvableType.forMethodReturnType(factory).as(ApplicationListener.class))
                 .map(listener -> payloadOf(listener.getGeneric()));
         return Stream.concat(listeners.stream().flatMap(each -> each.events.stream()), ofLambdas)
                 .anyMatch(type -> type.getName().equals(RESYNC));
+    }
+
+    private boolean testsForResync(ClassFiles files) {
+        return events.isEmpty()
+                && files.code(method.method())
+                        .flatMap(code -> code.sites().stream())
+                        .anyMatch(site -> site.instruction() instanceof TypeInsnNode type
+                                && type.desc.equals(RESYNC.replace('.', '/')));
     }
 }

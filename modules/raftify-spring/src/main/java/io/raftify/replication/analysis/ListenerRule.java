@@ -1,16 +1,15 @@
 package io.raftify.replication.analysis;
 
-import io.raftify.replication.analysis.CallGraph.Body;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.CommandCalls.CommandCall;
 import io.raftify.replication.analysis.CommandPaths.Step;
-import io.raftify.replication.bytecode.Classes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.annotation.MergedAnnotation;
 
@@ -50,7 +49,7 @@ final class ListenerRule {
                     listeners.keySet().stream().map(BeanMethod::entry).toList());
             CommandCalls calls = new CommandCalls(reach);
             listeners.keySet().forEach(listener -> checkCommands(listener, calls));
-            if (!Listener.handleResync(all, commands.application())) {
+            if (!Listener.handleResync(all, commands.application(), commands.files())) {
                 checkCaches(listeners, reach);
             }
         }
@@ -66,23 +65,23 @@ final class ListenerRule {
         }
     }
 
+    /** The listener's own thread may send no command. Another thread may, if only one member does so, or all use the same key. */
     private void checkCommands(BeanMethod listener, CommandCalls calls) {
         Cause cause = Cause.COMMAND_IN_LISTENER;
-        for (CommandCall call : calls.from(listener.entry(), cause.kind(), ListenerRule::runsOnOneMember)) {
-            if (calls.lacksKey(call) || calls.hasRandomKey(call)) {
-                found.add(new Finding(
+        Stream<CommandCall> rejected =
+                calls.from(listener.entry(), cause.kind(), CommandCalls::mayRunElsewhere).stream();
+        Stream<CommandCall> repeated =
+                calls.from(listener.entry(), cause.kind(), ListenerRule::runsOnOneMember).stream()
+                        .filter(calls::lacksStableKey);
+        Stream.concat(rejected, repeated)
+                .forEach(call -> found.add(new Finding(
                         calls.placeOf(call, listener.entry()),
-                        cause.problem(call.command().describe())));
-            }
-        }
+                        cause.problem(call.command().describe()))));
     }
 
     private static boolean runsOnOneMember(Step step) {
-        return step.node() instanceof Body body
-                && Classes.declared(body.owner(), body.method().name + body.method().desc)
-                        .anyMatch(method -> new BeanMethod(body.owner(), method)
-                                .annotation(BeanMethod.LEADER_ONLY)
-                                .isPresent());
+        return CommandCalls.behindProxy(step)
+                .anyMatch(method -> method.annotation(BeanMethod.LEADER_ONLY).isPresent());
     }
 
     private void checkCaches(Map<BeanMethod, Class<?>> listeners, Reach reach) {

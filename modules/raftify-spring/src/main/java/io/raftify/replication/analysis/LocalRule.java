@@ -5,10 +5,12 @@ import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Entry.Kind;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +134,12 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
         if (!call.is(KEEPS)) {
             return;
         }
+        // The bean's own code creates such objects for its commands, as an inner class does.
+        boolean ofOtherObject = !classes.isOwn(call.code());
         boolean callable = call.passed().stream()
+                .flatMap(element -> ofOtherObject
+                        ? Stream.concat(Stream.of(element), passedToConstructorOf(element, call.code()))
+                        : Stream.of(element))
                 .filter(program::isSelf)
                 .flatMap(program::sources)
                 .map(source -> DefaultTexts.typeOf(source).getInternalName())
@@ -140,6 +147,14 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
         if (callable && isInAField(call.receiver())) {
             report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to a collection, by " + call.describe());
         }
+    }
+
+    /** The element may wrap the bean, as a subscription does. */
+    private static Stream<SourceValue> passedToConstructorOf(SourceValue element, Code method) {
+        return method.calls()
+                .filter(call ->
+                        call.name().equals("<init>") && !Collections.disjoint(call.receiver().insns, element.insns))
+                .flatMap(call -> call.passed().stream());
     }
 
     private boolean isInAField(SourceValue collection) {

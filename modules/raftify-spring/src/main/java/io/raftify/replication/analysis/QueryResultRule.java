@@ -29,7 +29,10 @@ record QueryResultRule(Reach commands, Reach queries) {
         List<Finding> found = new ArrayList<>();
         for (Application.Bean bean : commands.application().replicatedBeans()) {
             for (Method query : bean.queries()) {
-                uncopiedIn(ResolvableType.forMethodReturnType(query, bean.type()), new HashSet<>())
+                ResolvableType result = ResolvableType.forMethodReturnType(query, bean.type());
+                Stream.concat(
+                                uncopiedIn(result, new HashSet<>()),
+                                Stream.of(result.toClass()).filter(declared -> returnsLambda(query)))
                         .findFirst()
                         .filter(type -> !isOnlyCalledByCommands(bean.type(), query))
                         .ifPresent(type -> new BeanMethod(bean.type(), query)
@@ -39,6 +42,19 @@ record QueryResultRule(Reach commands, Reach queries) {
             }
         }
         return found;
+    }
+
+    /** Any interface with one method can be a function, such as {@code Iterable}. */
+    private boolean returnsLambda(Method query) {
+        return query.getReturnType().isInterface()
+                && !query.getReturnType().getPackageName().equals("org.reactivestreams")
+                && commands.files()
+                        .code(query)
+                        .flatMap(Code::results)
+                        .flatMap(commands::sources)
+                        .anyMatch(result -> result instanceof Call lambda
+                                && lambda.isLater()
+                                && !lambda.owner().startsWith("java/lang/invoke/"));
     }
 
     /** The type itself, its elements, and the components of a record. */

@@ -41,7 +41,8 @@ final class RepeatRule {
 
     private static boolean isScheduledOnEveryMember(BeanMethod method) {
         return method.annotation(Scheduled.class.getName()).isPresent()
-                && !method.annotation(BeanMethod.LEADER_ONLY).isPresent()
+                && !(method.annotation(BeanMethod.LEADER_ONLY).isPresent()
+                        && method.method().getReturnType() == void.class)
                 && !method.annotation(SHEDLOCK).isPresent();
     }
 

@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.util.FastByteArrayOutputStream;
 
 /** The streamed states that the running command can change. Each is serialized only if the command fails. Used by the apply thread. */
 final class SavedStreams {
@@ -28,6 +27,7 @@ final class SavedStreams {
 
     private static final class Saved {
         final ReplicatedBean bean;
+
         @Nullable StateSnapshot snapshot;
 
         /** Whether a command of this bean has run. Unlike the reach of a command, that is the same in every build. */
@@ -149,10 +149,7 @@ final class SavedStreams {
             return true;
         } catch (Throwable failure) {
             Failures.requireShared(failure);
-            log.error(
-                    "A rollback is incomplete, because restore() of the bean '{}' has failed.",
-                    bean.name(),
-                    failure);
+            log.error("A rollback is incomplete, because restore() of the bean '{}' has failed.", bean.name(), failure);
             return false;
         }
     }

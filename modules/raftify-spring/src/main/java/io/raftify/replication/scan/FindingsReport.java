@@ -34,7 +34,7 @@ final class FindingsReport {
     private static final int MAX_PLACES = 100;
     private static final String INDENT = System.lineSeparator() + "      ";
     private static final String SUPPRESSION =
-            "If a place is harmless, mark its method @Deterministic(\"why\"); for a place in a library, mark your method that calls it. Add the kind in brackets to keep the other checks, as in"
+            "If a place is harmless, mark its method or its class @Deterministic(\"why\"); for a place in a library, mark your method that calls it. Add the kind in brackets to keep the other checks, as in"
                     + " @Deterministic(value = \"only a sum\", ignore = Kind.ORDER).";
     private static final String AFTER_A_CRASH =
             "If all members have crashed, do not edit the code yet, because their logs need this build. Start them once with"

@@ -53,7 +53,7 @@ record JpaReliance(Rule rule, Class<?> owner, String member, String what) {
         TRANSIENT(
                 "@Transient",
                 "it is stored like any other field, so its value, such as a password, reaches the disk.",
-                "Mark it @Derived and not final, which keeps it out of the log and of snapshots. A command then does not receive its value. To store the value, remove @Transient."),
+                "Mark it @Derived and not final, and let it start as null, zero or false. That keeps it out of the log and of snapshots. A command then does not receive its value. To store the value, remove @Transient."),
         EVENTS(
                 "domain events",
                 "no repository publishes them, so they vanish.",

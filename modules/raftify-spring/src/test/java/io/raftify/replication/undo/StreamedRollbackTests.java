@@ -1,5 +1,9 @@
 package io.raftify.replication.undo;
 
+import static io.raftify.replication.ReplicationTestSupport.context;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.node.StateSnapshot;
@@ -18,10 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.raftify.replication.ReplicationTestSupport.context;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The rollback of a {@link StreamedState} needs no copy of its bytes in the heap, and gives the same outcome on every member. */
 @NullMarked
@@ -132,8 +132,8 @@ class StreamedRollbackTests {
         @Override
         public void restore(InputStream in) throws IOException {
             left.clear();
-            Matcher entries = Pattern.compile("([\\w-]+)=(\\d+)")
-                    .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            Matcher entries =
+                    Pattern.compile("([\\w-]+)=(\\d+)").matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             entries.results().forEach(entry -> left.put(entry.group(1), Integer.valueOf(entry.group(2))));
         }
 
