@@ -14,7 +14,9 @@ import org.springframework.test.annotation.DirtiesContext;
 import reactor.core.publisher.Mono;
 
 @Tag("extended")
-@SpringBootTest(classes = {StandaloneTests.App.class, ReactiveLostChangesTests.Doors.class})
+@SpringBootTest(
+        classes = {StandaloneTests.App.class, ReactiveLostChangesTests.Doors.class},
+        properties = "raftify.determinism.check=warn")
 @DirtiesContext
 class ReactiveLostChangesTests {
 

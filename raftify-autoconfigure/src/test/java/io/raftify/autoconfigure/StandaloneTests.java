@@ -35,7 +35,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.test.annotation.DirtiesContext;
 
 /** Configured like the test that Spring Initializr generates: no property and no annotation of the test kit. */
-@SpringBootTest(classes = StandaloneTests.App.class)
+@SpringBootTest(classes = StandaloneTests.App.class, properties = "raftify.determinism.check=warn")
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
 class StandaloneTests {
@@ -101,7 +101,10 @@ class StandaloneTests {
         return new SpringApplicationBuilder(application)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
-                .properties("raftify.data-dir=" + directory + "/${raftify.node-id}", "raftify.proposal.timeout=60s")
+                .properties(
+                        "raftify.data-dir=" + directory + "/${raftify.node-id}",
+                        "raftify.proposal.timeout=60s",
+                        "raftify.determinism.check=warn")
                 .run(Stream.of(properties).map(each -> "--raftify." + each).toArray(String[]::new));
     }
 

@@ -164,6 +164,7 @@ class ClientStartupTests {
     })
     void rejectsWhatWouldNotWorkOnAClient(String type, String problem) throws ClassNotFoundException {
         client.withUserConfiguration(Class.forName(getClass().getName() + "$" + type))
+                .withPropertyValues("raftify.determinism.check=warn")
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(problem));
     }
 

@@ -10,7 +10,6 @@ import org.springframework.stereotype.Component;
 
 /** The bean before the changes. */
 @Component
-@Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
 class Theatre {
 
     record Buyer(String name) {}
@@ -55,6 +54,7 @@ class Theatre {
         ride.price = 250;
     }
 
+    @Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
     Integer fare() {
         return ride.price;
     }

@@ -13,7 +13,6 @@ import org.springframework.stereotype.Component;
 /** {@link Theatre} after all the changes. */
 @Component
 @Formerly("theatre")
-@Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
 class Venue {
 
     record Buyer(String name, @Nullable String email) {}
@@ -53,6 +52,7 @@ class Venue {
         ride.price = new Money(250);
     }
 
+    @Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
     List<Map<?, ?>> fields() {
         return List.of(places, buyers, sales, shows, visits, refunds, Map.of("ride", ride.price));
     }

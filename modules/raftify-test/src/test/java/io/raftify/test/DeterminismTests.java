@@ -259,7 +259,7 @@ class DeterminismTests {
     @Test
     void theOrderOfElementsWithoutAHashCodeOfTheirOwnIsNot() {
         assertThatNotesDiffer(LuckyTicket.class);
-        assertThatBean(LuckyNumber.class).isDeterministicUnder(DeterminismTests::note);
+        unchecked(LuckyNumber.class).isDeterministicUnder(DeterminismTests::note);
     }
 
     static class UnmarkedCounter {

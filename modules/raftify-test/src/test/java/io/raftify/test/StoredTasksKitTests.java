@@ -45,8 +45,9 @@ class StoredTasksKitTests {
 
     @Test
     void recurringTimerThatDependsOnTheLocaleIsFound() {
-        assertThatThrownBy(
-                        () -> assertThatBean(LocalTicker.class).isDeterministicUnder(StoredTasksKitTests::awaitTicks))
+        assertThatThrownBy(() -> assertThatBean(LocalTicker.class)
+                        .withProperties("raftify.determinism.check=warn")
+                        .isDeterministicUnder(StoredTasksKitTests::awaitTicks))
                 .hasMessageContainingAll("not deterministic", "'ticks'");
     }
 

@@ -16,11 +16,16 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner
 fun inspect(bean: KClass<*>): Inspection =
     Inspection.of(ClassFiles(), bean.java, StreamedState::class.java).also { assertThat(it.unread()).isNull() }
 
+/** The context with that level of the startup check. */
+fun checking(level: DeterminismCheck, runner: ApplicationContextRunner): ApplicationContextRunner {
+    val settings = ReplicationSettings("n1", Duration.ofSeconds(30), Duration.ofSeconds(30), level, null)
+    return runner.withBean("level", ReplicationSettings::class.java, { settings }, { it.isPrimary = true })
+}
+
 /** For each place that a strict start names, the place and the description of its cause. */
 fun findings(runner: ApplicationContextRunner): List<String> {
-    val strict = ReplicationSettings("n1", Duration.ofSeconds(30), Duration.ofSeconds(30), DeterminismCheck.STRICT, null)
     val found = mutableListOf<String>()
-    runner.withBean("strict", ReplicationSettings::class.java, { strict }, { it.isPrimary = true }).run { context ->
+    checking(DeterminismCheck.STRICT, runner).run { context ->
         var cause = ""
         for (line in context.startupFailure?.let { (it as ReplicatedBeanException).problem() }.orEmpty().lines()) {
             if (line.startsWith("  - ")) cause = line.substringAfter(", ")

@@ -3,6 +3,7 @@ package io.raftify.samplekotlin.calls
 import io.raftify.annotation.ReplicatedCommand
 import io.raftify.annotation.ReplicatedQuery
 import io.raftify.annotation.ReplicatedState
+import io.raftify.replication.DeterminismCheck
 import kotlinx.coroutines.runBlocking
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
@@ -187,25 +188,26 @@ class NestedAtomicTests {
 
     @Test
     fun aFailureThatIsCountedAndThrownAgainCannotBeCaught() {
-        memberWith(Seats::class, Counting::class, Desk::class).run { context ->
+        val beans = memberWith(Seats::class, Counting::class, Desk::class)
+
+        assertThat(findings(beans).joinToString()).contains("inside Desk.release")
+        checking(DeterminismCheck.WARN, beans).run { context ->
             assertThatThrownBy { context.getBean(Desk::class.java).release("eve") }.hasMessage("The holder has no seat.")
         }
     }
 
     @Test
-    fun theIdentityAndTheClassOfACollectionGetAdvice(output: CapturedOutput) {
-        assertThat(findings(memberWith(Lists::class))).isEmpty()
-
-        assertThat(output.all)
+    fun theIdentityAndTheClassOfACollectionAreFindings() {
+        assertThat(findings(memberWith(Lists::class)).joinToString("\n"))
             .contains("same(String, String) compares two collections", "type(String) asks a collection")
             .doesNotContain("equal(")
     }
 
     @Test
-    fun onlyCallersThatPreventTheRollbackGetAdvice(output: CapturedOutput) {
-        assertThat(findings(memberWith(Orders::class, Careless::class, Careful::class))).isEmpty()
+    fun onlyCallersThatPreventTheRollbackAreFindings(output: CapturedOutput) {
+        val found = findings(memberWith(Orders::class, Careless::class, Careful::class)).joinToString("\n")
 
-        val callers = Regex("""\) inside (\w+\.\w+)""").findAll(output.all).map { it.groupValues[1] }.toList()
+        val callers = Regex("""\) inside (\w+\.\w+)""").findAll(found).map { it.groupValues[1] }.toSet()
         assertThat(callers).containsExactlyInAnyOrder(
             "Careless.withDefault",
             "Careless.suspending",
@@ -213,6 +215,6 @@ class NestedAtomicTests {
             "Careless.lambda",
             "Careless.reference",
         )
-        assertThat(output.all).doesNotContain("a default argument of", "were not checked")
+        assertThat(found + output.all).doesNotContain("a default argument of", "were not checked")
     }
 }
