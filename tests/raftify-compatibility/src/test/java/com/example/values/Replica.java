@@ -3,6 +3,7 @@ package com.example.values;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.replication.DeterminismCheck;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedFields;
 import io.raftify.replication.ReplicatedStateMachine;
@@ -44,7 +45,7 @@ final class Replica implements AutoCloseable {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("case", tested.properties()));
         context.register(ReplicationConfiguration.class);
         beans.forEach(bean -> context.registerBean(bean.getSimpleName(), bean, offered, received));
-        context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, TIMEOUT, TIMEOUT));
+        context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, TIMEOUT, TIMEOUT, DeterminismCheck.WARN, null));
         context.registerBean(
                 ReplicatedStateMachine.class, () -> new ReplicatedStateMachine(bean(ReplicatedBeans.class)));
         additions.accept(context);

@@ -1,5 +1,6 @@
 package io.raftify.compatibility;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.compatibility.Invoices.Invoice;
 import io.raftify.compatibility.Invoices.Payment;
 import io.raftify.replication.PendingTimers;
@@ -91,6 +92,7 @@ class InvoiceDesk {
                 && timers.details("invoices.remind").deadLetters() == keys;
     }
 
+    @Deterministic(value = "only a record for the tests", ignore = Deterministic.Kind.EVENTS)
     @EventListener
     void on(Invoices.Paid paid) {
         events.put(paid.key(), paid.payment().toString());
