@@ -1,6 +1,7 @@
 package io.raftify.replication;
 
 import static io.raftify.replication.ReplicationTestSupport.checking;
+import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -80,5 +81,44 @@ class CaughtOnThisTests {
             })
     void aFailureThatLeavesTheOuterCommandIsNoFinding(String code, CapturedOutput output) throws IOException {
         assertThat(findingsOf(code, output)).doesNotContain("[ATOMIC]");
+    }
+
+    private String findingsOfInner(String code) throws IOException {
+        return findings(
+                new CompiledApp(directory, """
+                static class Unknown extends RuntimeException {}
+                public static class Shop {
+                    @ReplicatedState final List<String> booked = new ArrayList<>();
+                    private String known(String item) { if (item.isEmpty()) throw new Unknown(); return item; }
+                    @ReplicatedCommand("order") public void order(List<String> items) { %s }
+                    @ReplicatedCommand("try") public void tryOrder(List<String> items) { try { order(items); } catch (Unknown skipped) {} }
+                }
+                """.formatted(code).replace("Collectors.", "java.util.stream.Collectors."))
+                        .context("Shop"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "items.stream().map(this::known).collect(Collectors.toCollection(() -> booked));",
+                "items.stream().collect(Collectors.toCollection(() -> booked)); known(items.get(0));",
+                "for (String item : com.google.common.collect.Lists.transform(items, this::known)) booked.add(item);",
+                "for (Iterator<String> all = items.stream().map(this::known).iterator(); all.hasNext(); ) booked.add(all.next());",
+                "reactor.core.publisher.Flux.fromIterable(items).map(this::known).doOnNext(booked::add).blockLast();",
+                "class Scope implements AutoCloseable { public void close() { booked.clear(); } } try (Scope scope = new Scope()) { known(items.get(0)); }"
+            })
+    void aWriteThatALibraryOrALocalClassHidesIsAFinding(String code) throws IOException {
+        assertThat(findingsOfInner(code)).contains("[ATOMIC]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "booked.addAll(items.stream().map(this::known).collect(Collectors.toCollection(() -> new ArrayList<>())));",
+                "booked.addAll(items.stream().map(this::known).collect(Collectors.toCollection(TreeSet::new)));",
+                "items.forEach(this::known); for (String item : com.google.common.collect.Lists.transform(items, String::trim)) booked.add(item);"
+            })
+    void anInnerCommandThatChecksFirstStarts(String code) throws IOException {
+        assertThat(findingsOfInner(code)).isEmpty();
     }
 }

@@ -45,7 +45,9 @@ final class Replica implements AutoCloseable {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("case", tested.properties()));
         context.register(ReplicationConfiguration.class);
         beans.forEach(bean -> context.registerBean(bean.getSimpleName(), bean, offered, received));
-        context.registerBean(ReplicationSettings.class, () -> new ReplicationSettings(NODE_ID, TIMEOUT, TIMEOUT, DeterminismCheck.WARN, null));
+        context.registerBean(
+                ReplicationSettings.class,
+                () -> new ReplicationSettings(NODE_ID, TIMEOUT, TIMEOUT, DeterminismCheck.WARN, null));
         context.registerBean(
                 ReplicatedStateMachine.class, () -> new ReplicatedStateMachine(bean(ReplicatedBeans.class)));
         additions.accept(context);

@@ -120,7 +120,8 @@ final class Reach {
             return true;
         }
         // Like a lambda, an anonymous class belongs to the method that creates it.
-        return from instanceof Signature
+        return from instanceof Signature named
+                && !(named.owner() == body.owner() && body.owner().isLocalClass())
                 && files().of(body.owner()).outerClass != null
                 && !objects.hasObjectsOf(body.owner())
                 && graph.successors(new Instance(body.owner())).contains(body);

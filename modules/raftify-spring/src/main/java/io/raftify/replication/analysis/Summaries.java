@@ -47,6 +47,13 @@ final class Summaries {
                     + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
                     + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
 
+    /** The result of these methods runs their callbacks whenever it is read, so a failure can follow any later write. */
+    private static final Pattern RUNS_LATER =
+            Pattern.compile("(java/util/stream|kotlin/sequences)/\\w+ (iterator|spliterator|asIterable)\\("
+                    + "|(com/google/common|org/apache/commons)/\\S+ (transform|filter)|reactor/core/publisher/Flux ");
+
+    private static final Pattern COLLECTS = Pattern.compile("java/util/stream/\\w+ collect\\(");
+
     /** A call on one of these types would otherwise lead to every collection, iterator or {@code equals} of the application. */
     private static final Pattern COMMON_TYPE = Pattern.compile("java/(lang/(Object|Iterable)|util/[\\w$]+) ");
 
@@ -222,7 +229,7 @@ final class Summaries {
 
     private Summary ofUnknownCallback(List<Closure> candidates, Call user, Operands parameters) {
         if (candidates.size() > MAX_CANDIDATES) {
-            return Summary.writing(Set.of(Written.STATE), user).then(Summary.RETURNS.or(Failures.ofUnknownCode(user)));
+            return writingState(user).then(Summary.RETURNS.or(Failures.ofUnknownCode(user)));
         }
         Summary summary = Summary.NEVER;
         for (Closure candidate : candidates) {
@@ -305,9 +312,9 @@ final class Summaries {
     }
 
     private Summary ofLibrary(Call call, Invocation current, Operands operands) {
-        Summary write = writes.ofLibrary(call, operands);
-        Summary runs = Summary.NEVER;
         Map<Integer, Set<Closure>> known = callbacks.passedBy(call, current);
+        Summary write = collectsIntoState(call, known) ? writingState(call) : writes.ofLibrary(call, operands);
+        Summary runs = Summary.NEVER;
         if (known.isEmpty() && call.is(USES_NATURAL_ORDER)) {
             runs = ofNaturalOrder();
         }
@@ -315,7 +322,7 @@ final class Summaries {
             runs = runs.or(ofUnknownCallback(callbacks.mayBePassedBy(call, known.keySet()), call, elementsOf(call)));
         }
         for (Set<Closure> passed : known.values()) {
-            for (Closure callback : runsCallbacks(call) ? passed : Set.<Closure>of()) {
+            for (Closure callback : runsCallbacks(call) || call.is(RUNS_LATER) ? passed : Set.<Closure>of()) {
                 runs = runs.or(
                         ofCallback(callback, null, elementsOf(callback.stage() != null ? callback.stage() : call)));
             }
@@ -335,9 +342,29 @@ final class Summaries {
             boolean mayRemove = call.name().equals("computeIfPresent") && failures.suppliesNull(call);
             summary = runs.or(Summary.RETURNS).then(mayRemove ? write.withResult(null) : write);
         }
+        if (call.is(RUNS_LATER)) {
+            summary = summary.or(writingState(call).then(runs.filter(Summary.Ending::failsOnPurpose)));
+        }
         Summary afterCallbacks = runs.then(own.filter(Summary.Ending::failsOnPurpose));
         summary = summary.or(afterCallbacks);
         return own.or(Catches.returnsFuture(call) ? summary.intoFuture() : summary);
+    }
+
+    private static Summary writingState(Call call) {
+        return Summary.writing(Set.of(Written.STATE), call);
+    }
+
+    /** Whether a supplier gives the collector an existing collection, as in {@code toCollection(() -> booked)}. */
+    private boolean collectsIntoState(Call call, Map<Integer, Set<Closure>> passed) {
+        return call.is(COLLECTS)
+                && passed.values().stream()
+                        .flatMap(Set::stream)
+                        .map(Closure::creation)
+                        .filter(creation -> creation.instruction() instanceof InvokeDynamicInsnNode lambda
+                                && lambda.desc.endsWith(")Ljava/util/function/Supplier;"))
+                        .flatMap(supplier -> reach.targets((Call) supplier).stream())
+                        .flatMap(Code::results)
+                        .anyMatch(result -> !writes.targetsOf(result, List.of()).isEmpty());
     }
 
     private static boolean runsCallbacks(Call call) {
