@@ -140,6 +140,8 @@ final class ReleasedSuite {
         Path results = reports().resolve(module + ".txt");
         Path log = reports().resolve(module + ".log");
         List<String> options = new ArrayList<>(List.of("-ea", "-Xmx1g"));
+        // Many of these beans break a rule on purpose. ReleasedChecksTests compares what the startup check refuses.
+        options.add("-Draftify.determinism.check=warn");
         if (Set.of("raftify-autoconfigure", "raftify-spring").contains(module)) {
             // As in the POMs of these modules, whose tests start several applications at once.
             options.add("-Dorg.springframework.boot.logging.LoggingSystem=none");
