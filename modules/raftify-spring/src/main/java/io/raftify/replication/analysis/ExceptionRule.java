@@ -1,7 +1,6 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.annotation.Deterministic.Kind;
-import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.replication.analysis.Summary.Failure;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * Finds the application's exceptions that can leave a command, although its outcome cannot store their fields. It follows exceptions only
@@ -46,7 +44,7 @@ final class ExceptionRule {
         }
         // A timer has no caller.
         List<Command> commands = Command.allIn(reach).stream()
-                .filter(command -> !AnnotatedElementUtils.hasAnnotation(command.method(), ReplicatedTimer.class))
+                .filter(command -> !command.isTimer())
                 .filter(command -> CommandPaths.bodiesOf(command.entry(), reach)
                         .noneMatch(body -> reach.code(body).isReviewed(Kind.EXCEPTION)))
                 .toList();
