@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -271,7 +272,11 @@ class RejectedEntriesTests {
             deploy(members, "n1", Lax.class).fill();
             assertThatThrownBy(() -> deploy(members, "n1", Widened.class)).hasStackTraceContaining("changes no type");
 
-            assertThat(deploy(members, "n1", Rounding.class).take(99)).isEqualTo("[cents=98]");
+            assertThatThrownBy(() -> deploy(members, "n1", Rounding.class))
+                    .hasStackTraceContaining("RoundedPrice.cents");
+            assertThat(deploy(members, "n1", Rounding.class, "raftify.state.discard=RoundedPrice.cents")
+                            .take(99))
+                    .isEqualTo("[cents=98]");
 
             Lax relaxed = deploy(members, "n1", Lax.class);
             assertThat(List.of(relaxed.get(3), relaxed.get(9))).containsExactly("Price[cents=3]", "Price[cents=8]");
@@ -314,9 +319,12 @@ class RejectedEntriesTests {
         return members.bean(id, RaftNode.class).warnings().toString();
     }
 
-    private static <T> T deploy(Members members, String id, Class<T> version) {
+    private static <T> T deploy(Members members, String id, Class<T> version, String... properties) {
         members.stop(id);
-        members.with(id, List.of("prices=" + version.getName()));
+        members.with(
+                id,
+                Stream.concat(Stream.of("prices=" + version.getName()), Stream.of(properties))
+                        .toList());
         return members.start(id).getBean(version);
     }
 }

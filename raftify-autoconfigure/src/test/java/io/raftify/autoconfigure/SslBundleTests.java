@@ -88,6 +88,7 @@ class SslBundleTests {
         List<String> properties = new ArrayList<>(authority.bundle("n2"));
         properties.addAll(List.of(
                 "raftify.node-id=n3",
+                "raftify.determinism.check=warn",
                 "raftify.data-dir=" + directory.resolve("n3"),
                 "raftify.cluster.peers.n3=127.0.0.1:" + FreePorts.one()));
 

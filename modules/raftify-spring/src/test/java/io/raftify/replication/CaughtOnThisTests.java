@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,7 @@ class CaughtOnThisTests {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "new java.util.concurrent.LinkedBlockingQueue<>(items).drainTo(booked); known(items.get(0));",
                 "items.stream().map(this::known).collect(Collectors.toCollection(() -> booked));",
                 "items.stream().collect(Collectors.toCollection(() -> booked)); known(items.get(0));",
                 "for (String item : com.google.common.collect.Lists.transform(items, this::known)) booked.add(item);",
@@ -120,5 +122,18 @@ class CaughtOnThisTests {
             })
     void anInnerCommandThatChecksFirstStarts(String code) throws IOException {
         assertThat(findingsOfInner(code)).isEmpty();
+    }
+
+    @Test
+    void theCheckedExceptionOfAConstructorCounts() throws IOException {
+        CompiledApp app = new CompiledApp(directory, """
+                public static class Links {
+                    @ReplicatedState int credits;
+                    @ReplicatedCommand("add") public void add(String link) throws java.net.URISyntaxException { credits--; new java.net.URI(link); }
+                    @ReplicatedCommand("try") public void tryAdd(String link) { try { add(link); } catch (java.net.URISyntaxException skipped) {} }
+                }
+                """);
+
+        assertThat(findings(app.context("Links"))).contains("passes no proxy");
     }
 }

@@ -86,6 +86,7 @@ class EscapingStateTests {
     @ValueSource(
             strings = {
                 "@ReplicatedState List<String> view = Collections.unmodifiableList(items);",
+                "static <T> List<T> tail(List<T> all) { return all.subList(1, all.size()); } @ReplicatedCommand(\"trim\") public void trim() { items = tail(items); }",
                 "@ReplicatedCommand(\"trim\") public void trim() { items = items.subList(1, items.size()); }",
                 "@ReplicatedState Set<String> view; @ReplicatedCommand(\"open\") public void open() { view = Collections.unmodifiableSet(prices.keySet()); }",
                 "@ReplicatedState List<String> view; @ReplicatedCommand(\"open\") public void open() { List<String> all = new ArrayList<>(); items = all; view = Collections.unmodifiableList(all); }",
@@ -135,5 +136,20 @@ class EscapingStateTests {
 
         assertStarts(shop(members));
         assertRefused(shop(members, "String show() { return shop.all().next(); }"), "an iterator or a function");
+    }
+
+    private ApplicationContextRunner tally(String code) throws IOException {
+        return shop("""
+                static class Tally extends LinkedHashMap<String, Integer> { final int limit; int total; final List<String> history = new ArrayList<>(); Tally(int limit) { this.limit = limit; } }
+                @ReplicatedState final Tally tally = new Tally(3);
+                @ReplicatedCommand("vote") public void vote(String name) { if (tally.size() < tally.limit) tally.put(name, 1); %s }
+                """.formatted(code));
+    }
+
+    @Test
+    void aSubclassOfACollectionMayHaveOnlyFieldsThatStayTheSame() throws IOException {
+        assertRefused(tally("tally.total++;"), "Tally.total", "only the elements");
+        assertRefused(tally("tally.history.add(name);"), "Tally.history");
+        assertStarts(tally(""));
     }
 }

@@ -131,6 +131,11 @@ enum Cause {
             "reaches an object of the state through a field that is not replicated",
             "a member that loads a snapshot gets a new object, and that field keeps the old one.",
             "Get the object from its replicated field in each call, and pass it as an argument."),
+    SUBCLASS_FIELD(
+            Kind.UNREPLICATED,
+            "changes a field of a subclass of a collection",
+            "a snapshot holds only the elements of that collection, so a restart loses the change.",
+            "Use a class that has the collection and that field as two fields, instead of extending the collection."),
     STATE_OF_HELPER(
             Kind.UNREPLICATED,
             "uses a @ReplicatedState field of an object that is no replicated bean",

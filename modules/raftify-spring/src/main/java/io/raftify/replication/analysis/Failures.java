@@ -12,6 +12,7 @@ import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.Summary.Failure;
 import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.Walk;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -262,8 +263,15 @@ final class Failures {
         if (called.owner() == CompletableFuture.class && call.name().matches("join|getNow")) {
             failures.add(accident(CompletionException.class));
         }
-        Classes.hierarchy(called.owner())
-                .flatMap(type -> Classes.declared(type, call.name() + call.descriptor()))
+        Stream<Executable> constructors = call.name().equals("<init>")
+                ? Stream.of(called.owner().getDeclaredConstructors())
+                        .filter(each -> Type.getConstructorDescriptor(each).equals(call.descriptor()))
+                        .map(Executable.class::cast)
+                : Stream.empty();
+        Stream.concat(
+                        constructors,
+                        Classes.hierarchy(called.owner())
+                                .flatMap(type -> Classes.declared(type, call.name() + call.descriptor())))
                 .limit(1)
                 .flatMap(method -> Stream.of(method.getExceptionTypes()))
                 .forEach(declared -> failures.add(new Failure(declared, false, false, false)));

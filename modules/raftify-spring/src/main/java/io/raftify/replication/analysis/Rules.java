@@ -55,6 +55,7 @@ final class Rules {
         queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
         commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
+        commands.sites().forEach(new SubclassFieldRule(commands, inCommands)::check);
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));

@@ -104,7 +104,10 @@ final class StateWrites {
         if (call.is(CHANGES_RAFTIFY) || changesJournal(call)) {
             targets = Set.of(Written.STATE);
         } else if (WriteRule.changesFirstArgument(call)) {
-            targets = operands.targetsOf(0, List.of());
+            targets = new LinkedHashSet<>(operands.targetsOf(0, List.of()));
+            if (call.is(FILLS_SECOND)) {
+                targets.addAll(operands.targetsOf(1, List.of()));
+            }
         } else {
             targets = new LinkedHashSet<>();
             changedArguments(call).forEach(position -> targets.addAll(operands.targetsOf(position, List.of())));

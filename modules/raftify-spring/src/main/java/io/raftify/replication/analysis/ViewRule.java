@@ -73,10 +73,12 @@ record ViewRule(Reach reach) {
 
     /** An unmodifiable view is stored like a copy, which is right if nothing else has the original. No snapshot can hold another view. */
     private Stream<Field> originalsOf(Call view, Field field, Site assignment) {
+        if (!view.is(WRAPS)) {
+            return valuesBehind(assignment.operand(0), call -> call.is(VIEWS)).flatMap(this::storedFieldAt);
+        }
         return valuesBehind(view.arguments().get(0), call -> call.is(VIEWS))
                 .flatMap(wrapped -> holdersOf(wrapped, assignment.code()))
-                .filter(original ->
-                        !view.is(WRAPS) || (!original.equals(field) && !isReplacedAfter(assignment, original)));
+                .filter(original -> !original.equals(field) && !isReplacedAfter(assignment, original));
     }
 
     /** The sources of a value in its own method and in the getters that this one calls, without following fields. */
