@@ -50,7 +50,7 @@ public final class ClusterMetrics implements MeterBinder {
         gauge(
                         "raftify.ready",
                         status ->
-                                refusal.get() == null && grace.readiness(status).ready() ? 1 : 0)
+                                refusal.get() == null && grace.readiness(status).ready() && !node.isPaused() ? 1 : 0)
                 .description("1 while this member can serve")
                 .register(registry);
         gauge("raftify.voters", status -> ofQuorum(status, Quorum::voters))

@@ -6,7 +6,6 @@ import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicationSettings;
 import io.raftify.replication.scan.LeaderOnlyCheck;
 import io.raftify.replication.support.RestoreRehearsal;
-import io.raftify.replication.support.TimerPause;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,8 +28,7 @@ class LeadershipConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LeaderOnlyAdvisor raftLeaderOnlyAdvisor(ObjectProvider<Leadership> leadership, Environment environment) {
-        boolean heldBack = RestoreRehearsal.isOn(environment) || TimerPause.isOn(environment);
-        return new LeaderOnlyAdvisor(leadership::getObject, !heldBack);
+        return new LeaderOnlyAdvisor(leadership::getObject, !RestoreRehearsal.isOn(environment));
     }
 
     @Bean

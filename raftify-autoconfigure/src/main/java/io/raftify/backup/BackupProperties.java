@@ -15,8 +15,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param keep Number of newest backups to keep.
  * @param keepDaily Number of days (UTC) whose last backup is also kept. Days without a backup do not count.
  * @param restore Name of the backup from which a new cluster begins if no member has data.
+ * @param resume Id of a restored or recovered cluster whose pause this member ends, as 'raftify resume' does.
  * @param rehearse Name of a backup that a single member restores as a rehearsal: it writes no backups and runs no effects.
- * @param abandoned Ids of clusters whose backups are no longer advised or warned of.
+ * @param abandoned Ids of clusters whose data you give up. Their backups prevent no new cluster and no restore, and cause no warning.
  * @param s3 The S3 client.
  */
 @ConfigurationProperties("raftify.backup")
@@ -26,6 +27,7 @@ record BackupProperties(
         @DefaultValue("48") int keep,
         @DefaultValue("14") int keepDaily,
         String restore,
+        String resume,
         String rehearse,
         @DefaultValue Set<String> abandoned,
         @DefaultValue S3 s3) {
@@ -51,6 +53,7 @@ record BackupProperties(
     BackupProperties {
         location = text(location);
         restore = text(restore);
+        resume = text(resume);
         rehearse = text(rehearse);
     }
 

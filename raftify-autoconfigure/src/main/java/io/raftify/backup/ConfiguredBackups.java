@@ -30,6 +30,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     private final RaftNodeSettings settings;
     private final BackupProperties properties;
     private final BackupStore store;
+    private final NewClusterCheck newClusters;
     private final BackupJob job;
     private final BackupSchedule schedule;
 
@@ -38,6 +39,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
         this.settings = settings;
         this.properties = properties;
         this.store = store;
+        this.newClusters = new NewClusterCheck(store, settings.clusterName(), properties.abandoned());
         Retention retention = new Retention(properties.keep(), properties.keepDaily());
         this.job =
                 new BackupJob(node, store, properties.interval(), retention, Clock.systemUTC(), properties.abandoned());
@@ -57,7 +59,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
             return;
         }
         if (!properties.restore().isEmpty()) {
-            node.restoreIfEmpty(properties.restore(), out -> download(properties.restore(), out));
+            node.restoreIfEmpty(properties.restore(), out -> restore(properties.restore(), out));
         }
         Path dataDir = settings.dataDir();
         if (dataDir == null) {
@@ -68,7 +70,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
         } else {
             job.origins().inspect(dataDir);
             node.addWarning(WARNING, schedule::warning);
-            node.addWarning("notRestored", job.lineage()::notRestored);
+            node.guardFounding(newClusters::objectionToFounding);
             node.addWarning("backupsCompete", job.lineage()::competing);
             node.addWarning("backupsCompete", job::beyondLog);
             schedule.start();
@@ -102,6 +104,18 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     static void adviseOnLocation(RaftNode node, String advice) {
         log.warn("{}", advice);
         node.addNotice("backupLocation", () -> advice);
+    }
+
+    /** Only the member that unpacks the backup gets here. */
+    private void restore(String name, OutputStream out) {
+        StartupWait.run("raftify-restore", () -> {
+            try {
+                newClusters.checkRestore(name);
+            } catch (IOException refused) {
+                throw new UncheckedIOException(refused);
+            }
+        });
+        download(name, out);
     }
 
     private void download(String name, OutputStream out) {

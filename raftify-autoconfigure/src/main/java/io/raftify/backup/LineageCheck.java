@@ -15,14 +15,10 @@ final class LineageCheck {
 
     private static final Logger log = LoggerFactory.getLogger(LineageCheck.class);
 
-    /** A restore or recovery raises the term to the time in milliseconds. Elections alone never reach this. */
-    private static final long LOWEST_RESTORED_TERM = 1_000_000_000_000L;
-
     private final RaftNode node;
     private final BackupStore store;
     private final Set<String> abandoned;
 
-    private volatile @Nullable String notRestored;
     private volatile @Nullable String competing;
 
     LineageCheck(RaftNode node, BackupStore store, Set<String> abandoned) {
@@ -31,12 +27,6 @@ final class LineageCheck {
         this.abandoned = abandoned;
     }
 
-    /** For a cluster that began on empty disks. */
-    @Nullable String notRestored() {
-        return notRestored;
-    }
-
-    /** For any other cluster. */
     @Nullable String competing() {
         return competing;
     }
@@ -65,7 +55,6 @@ final class LineageCheck {
     private void compare(Lineages lineages, String clusterId, NodeStatus status) {
         List<StoredBackup> missing = lineages.missingFrom(clusterId);
         if (missing.isEmpty()) {
-            notRestored = null;
             competing = null;
             return;
         }
@@ -73,29 +62,13 @@ final class LineageCheck {
                 lineages.newest().stream().filter(missing::contains).toList();
         Set<String> ids = new TreeSet<>(abandoned);
         missing.forEach(backup -> ids.add(backup.clusterId()));
-        String keep = " To keep the current state, set raftify.backup.abandoned=" + String.join(",", ids)
-                + " or move those clusters' directories out of the location.";
-        if (status.term() < LOWEST_RESTORED_TERM && lineages.origin(clusterId) == null) {
-            String choice = candidates.size() == 1
-                    ? "=" + candidates.get(0).name()
-                    : " to one of these competing backups, which 'raftify dump' can show: "
-                            + lineages.describe(candidates);
-            competing = null;
-            notRestored = logged(
-                    notRestored,
-                    "Cluster '" + status.clusterName() + "' began on empty disks, but " + store
-                            + " has backups of another cluster of that name." + keep
-                            + " Only if this cluster lacks its data, stop all members, move their data directories aside and set raftify.backup.restore"
-                            + choice + ".");
-        } else {
-            notRestored = null;
-            competing = logged(
-                    competing,
-                    "Cluster '" + status.clusterName()
-                            + "' began with a restore or a recovery, and may lack commands of these backups in " + store
-                            + ": " + lineages.describe(candidates)
-                            + ". Check with 'raftify dump' whether one of them should have been restored." + keep);
-        }
+        competing = logged(
+                competing,
+                "Cluster '" + status.clusterName() + "' may lack commands of these backups in " + store + ": "
+                        + lineages.describe(candidates)
+                        + ". Check with 'raftify dump' whether one of them should have been restored."
+                        + " To keep the current state, set raftify.backup.abandoned=" + String.join(",", ids)
+                        + " or move those clusters' directories out of the location.");
     }
 
     private static String logged(@Nullable String previous, String warning) {

@@ -78,6 +78,31 @@ final class Lineages {
         return beyond(held);
     }
 
+    /** The newest backup of each cluster that is not abandoned. */
+    List<StoredBackup> notAbandoned() {
+        return beyond(Map.of());
+    }
+
+    /**
+     * The newest backup of each cluster that came after a backup: it descends from the backup's cluster, or is unrelated and wrote later.
+     *
+     * @param named null for a file that has no scheduled backup's name. Any restored cluster may then have begun from it
+     */
+    List<StoredBackup> laterThan(@Nullable StoredBackup named) {
+        return notAbandoned().stream()
+                .filter(other -> named == null ? origin(other.clusterId()) != null : isLater(other, named))
+                .toList();
+    }
+
+    private boolean isLater(StoredBackup other, StoredBackup named) {
+        if (other.clusterId().equals(named.clusterId())
+                || ancestors(named.clusterId()).containsKey(other.clusterId())) {
+            return false;
+        }
+        return ancestors(other.clusterId()).containsKey(named.clusterId())
+                || other.time().isAfter(named.time());
+    }
+
     private List<StoredBackup> beyond(Map<String, Long> indexes) {
         return latestFirst().stream()
                 .filter(backup -> !abandoned.contains(backup.clusterId()))

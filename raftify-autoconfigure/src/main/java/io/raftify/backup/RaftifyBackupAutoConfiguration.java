@@ -88,6 +88,11 @@ public final class RaftifyBackupAutoConfiguration {
                                         advice -> ConfiguredBackups.adviseOnLocation(node, advice))));
     }
 
+    @Bean(initMethod = "start")
+    ResumeByProperty raftResumeByProperty(RaftNode node, BackupProperties properties) {
+        return new ResumeByProperty(node, properties.resume());
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
     static class EndpointConfiguration {

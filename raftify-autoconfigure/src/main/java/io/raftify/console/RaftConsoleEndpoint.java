@@ -171,7 +171,7 @@ public final class RaftConsoleEndpoint {
         return new Data(
                 status.clusterName(),
                 status.nodeId(),
-                refusal == null && Readiness.of(status).ready(),
+                refusal == null && Readiness.of(status).ready() && !node.isPaused(),
                 quorum == null ? null : quorum.failuresTolerated(),
                 node.pendingProposals(),
                 status.storage().sizeBytes(),

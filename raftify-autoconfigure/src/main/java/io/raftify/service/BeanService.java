@@ -54,7 +54,7 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(service::addMethod);
-        return ServerInterceptors.intercept(service.build(), new ClusterCheck(streams.reports));
+        return ServerInterceptors.intercept(service.build(), new OperatorHeader(), new ClusterCheck(streams.reports));
     }
 
     @Override
@@ -85,7 +85,8 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
                             request.getNumbersAsStrings(),
                             request.hasRetry() ? request.getRetry() : null,
                             Duration.ofMillis(
-                                    deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)))))
+                                    deadline == null ? 0 : Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS))),
+                            OperatorHeader.isPresent()))
                     .build();
         } catch (RuntimeException failed) {
             if (progress.succeeded()) {

@@ -95,13 +95,20 @@ final class MemberReports {
                 .setSessions(FormatFeature.CLIENT_SESSIONS.isOn(member.formatLevel()))
                 .setLeader(status.role() == Role.LEADER)
                 .setMaxRequestBytes(maxRequestBytes)
-                .setClusterProblem(isDiskFull(member, status) ? "the leader is low on disk space" : "")
+                .setClusterProblem(clusterProblem(member, status))
                 .setProblem(problem(status))
                 .setBehind(!status.caughtUp() || now - goalAt > BEHIND_NANOS)
                 .addAllRunningQueries(
                         runningQueries.get().stream().limit(MAX_NAMES).toList())
                 .addAllMembers(addresses.of(status).limit(MAX_NAMES).toList())
                 .build();
+    }
+
+    private static String clusterProblem(RaftNode member, NodeStatus status) {
+        if (member.isPaused()) {
+            return "the cluster is paused after a restore or a recovery";
+        }
+        return isDiskFull(member, status) ? "the leader is low on disk space" : "";
     }
 
     /** Such a leader has found no successor with room. */

@@ -4,11 +4,14 @@ import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import io.raftify.client.CallFailedException;
 import io.raftify.client.CallFailedException.Fate;
+import io.raftify.client.Protocol;
 import io.raftify.client.RaftClient;
 import java.net.URI;
 import java.nio.file.Path;
@@ -74,7 +77,7 @@ final class Call extends Subcommand {
                 List.of(ArgumentTypes.requireAddress("--service (or RAFTIFY_SERVICE)", service)),
                 credentials(cli, service),
                 PATIENCE_WITH_CALLS,
-                channel -> channel.maxInboundMessageSize(LARGEST_RESULT))) {
+                Call::configure)) {
             cli.out().println(query ? beans.query(name, json) : beans.call(name, json, used));
             cli.out().flush();
         } catch (CallFailedException failed) {
@@ -89,6 +92,13 @@ final class Call extends Subcommand {
                             describe(failed) + "\nWhether it was done is not known. To find out: --key " + used)
                     : new Failure(Failure.REFUSED, describe(failed));
         }
+    }
+
+    /** An operator may call commands while the cluster is paused, to adopt newer data. */
+    private static void configure(ManagedChannelBuilder<?> channel) {
+        Metadata headers = new Metadata();
+        headers.put(Protocol.OPERATOR, "true");
+        channel.maxInboundMessageSize(LARGEST_RESULT).intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private static String describe(CallFailedException failed) {

@@ -31,6 +31,11 @@ final class RecoveryCommands {
         @Option(names = "--keep", paramLabel = "MEMBER", description = "Its node id, if nobody is there to type it.")
         private @Nullable String keep;
 
+        @Option(
+                names = "--resume",
+                description = "Also runs 'raftify resume'. Use it only if no other system has newer data.")
+        private boolean resume;
+
         @Override
         void run(Raftify cli) {
             JsonNode status = cli.member().get("");
@@ -51,6 +56,11 @@ final class RecoveryCommands {
                     .println(
                             "Empty the data directories of the former members before they start: a majority of them could resume the old cluster.");
             cli.out().println(nodeId + " leads a new cluster. Add members to it: raftify add");
+            if (resume) {
+                Resume.resume(cli, false);
+            } else {
+                cli.out().println("The cluster is paused. Bring its state up to date, and then run: raftify resume");
+            }
             cli.out().flush();
         }
     }

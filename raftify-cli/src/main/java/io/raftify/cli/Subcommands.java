@@ -29,6 +29,7 @@ final class Subcommands {
             RecoveryCommands.class,
             Reserve.class,
             Restore.class,
+            Resume.class,
             Snapshot.class,
             Timers.class,
             CommandLine.HelpCommand.class,

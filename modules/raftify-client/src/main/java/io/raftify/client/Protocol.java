@@ -16,6 +16,10 @@ public final class Protocol {
     public static final Metadata.Key<String> DRAINED =
             Metadata.Key.of("raftify-drained", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** A header with which a unary call runs its command while the cluster is paused. */
+    public static final Metadata.Key<String> OPERATOR =
+            Metadata.Key.of("raftify-operator", Metadata.ASCII_STRING_MARSHALLER);
+
     public static final Metadata.Key<ClientInfo> CLIENT =
             Metadata.Key.of("raftify-client-bin", ProtoUtils.metadataMarshaller(ClientInfo.getDefaultInstance()));
 

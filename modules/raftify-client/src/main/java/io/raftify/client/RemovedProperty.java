@@ -40,7 +40,12 @@ public enum RemovedProperty {
             "raftify.determinism.check",
             "(?!fail$).*",
             "Every finding of the startup check fails the start by default.",
-            "Remove the property, and fix the findings that the start then names.");
+            "Remove the property, and fix the findings that the start then names."),
+    TIMERS_PAUSED(
+            "raftify.timers.paused",
+            "false|off|no|0",
+            "A cluster pauses by itself after every restore and recovery, until 'raftify resume'.",
+            "Remove the property. If preview 11 has restored the cluster, finish that restore on preview 11 first.");
 
     private static final Pattern DASH = Pattern.compile("-(.)");
 

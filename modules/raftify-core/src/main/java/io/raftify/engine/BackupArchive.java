@@ -24,7 +24,6 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
-import org.jspecify.annotations.Nullable;
 
 /** A backup file: a zip archive of a note and one snapshot. */
 public final class BackupArchive {
@@ -97,8 +96,8 @@ public final class BackupArchive {
         boolean existed = DurableFiles.exists(directory);
         if (!existed) {
             Files.createDirectories(directory, OwnerOnly.directory(directory));
-        } else if (!SnapshotDirectory.contents(directory).stream()
-                .allMatch(entry -> entry.equals(pending(directory)))) {
+        } else if (!isDownloadIn(directory)
+                && !SnapshotDirectory.contents(directory).isEmpty()) {
             throw new RejectedException(
                     "Not restored: " + directory + " is not empty. Stop its member and move the contents aside.");
         }
@@ -130,10 +129,9 @@ public final class BackupArchive {
         }
     }
 
-    /** The directory into which a starting member has downloaded this archive; null if the archive is elsewhere. */
-    private @Nullable Path pending(Path directory) {
-        Path pending = directory.resolve(DataLayout.PENDING_RESTORE);
-        return file.startsWith(pending) ? pending : null;
+    /** Whether a starting member has downloaded this archive, after it has found that its directory has no data. */
+    private boolean isDownloadIn(Path directory) {
+        return file.startsWith(directory.resolve(DataLayout.PENDING_RESTORE));
     }
 
     private void extract(Path staging, long index) throws IOException {

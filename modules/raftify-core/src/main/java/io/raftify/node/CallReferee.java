@@ -17,7 +17,7 @@ public interface CallReferee {
         return null;
     }
 
-    /** Why this command is disabled, without a final period; null if it is not. */
+    /** Why this command is disabled or must wait for the end of a pause, without a final period; null if it is not. */
     default @Nullable String rejection(ByteBuffer command) {
         return null;
     }

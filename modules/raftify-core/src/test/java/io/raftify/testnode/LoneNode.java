@@ -249,6 +249,21 @@ public abstract class LoneNode implements RaftNode {
     }
 
     @Override
+    public boolean isPaused() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> resume(boolean force, Duration timeout) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    @Override
+    public void guardFounding(Supplier<@Nullable String> objection) {
+        throw unsupported();
+    }
+
+    @Override
     public CompletableFuture<Void> change(ClusterChange change, Duration timeout) {
         return CompletableFuture.failedFuture(unsupported());
     }

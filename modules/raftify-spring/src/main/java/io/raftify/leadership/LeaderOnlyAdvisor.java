@@ -53,7 +53,7 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
                     Job.of(AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis())), call.getMethod());
             Duration period = calls.sincePrevious(job);
             if (enabled
-                    && LeaderWork.checkOutside(() -> leadership.get().token().isPresent())) {
+                    && LeaderWork.checkOutside(() -> leadership.get().runsJobs())) {
                 try (LeaderWork unused = LeaderWork.beginJob(job, period)) {
                     return call.proceed();
                 }

@@ -16,10 +16,10 @@ public final class JsonCaller {
     }
 
     public String command(String name, String arguments, String key) throws Exception {
-        return calls.call(false, name, arguments, key, false, null, Duration.ZERO);
+        return calls.call(false, name, arguments, key, false, null, Duration.ZERO, false);
     }
 
     public String query(String name, String arguments) throws Exception {
-        return calls.call(true, name, arguments, "", false, null, Duration.ZERO);
+        return calls.call(true, name, arguments, "", false, null, Duration.ZERO, false);
     }
 }

@@ -1,7 +1,10 @@
 package io.raftify.test;
 
 import io.raftify.node.NodeStatus;
+import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.PeerAddress;
+import io.raftify.node.RaftNode;
+import io.raftify.replication.support.Waiting;
 import io.raftify.test.network.InProcessNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -198,6 +201,16 @@ public final class RaftCluster {
         for (RaftClusterNode node : paused) {
             network.resume(own(node).id());
         }
+    }
+
+    /**
+     * Ends the pause with which a restored or recovered cluster begins, as {@code raftify resume} does.
+     *
+     * @throws io.raftify.node.ProposalRejectedException if the receiver of a journal does not match it
+     * @since 0.1.0
+     */
+    public void resumeCluster() {
+        Waiting.await(awaitLeader().bean(RaftNode.class).resume(false, timeout), timeout, OutcomeUnknownException::new);
     }
 
     /**

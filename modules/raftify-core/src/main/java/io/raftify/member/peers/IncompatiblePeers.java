@@ -10,6 +10,7 @@ import io.raftify.node.PeerReferee;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +36,20 @@ public final class IncompatiblePeers {
             "runs raftify preview 2 or 3, which cannot share a cluster with this release."
                     + " Stop all members and start them with this release, or upgrade them to preview 11 first";
 
+    private static final String IGNORES_PAUSE =
+            "runs raftify preview 11 or earlier, which would ignore that this cluster is paused after a restore."
+                    + " Upgrade that member, or run 'raftify resume' first";
+
     private final String self;
     private final PeerReferee referee;
+    private final Predicate<String> joinsPause;
     private final Map<String, String> byQuery = new ConcurrentHashMap<>();
     private final Map<String, String> byReport = new ConcurrentHashMap<>();
 
-    IncompatiblePeers(String self, PeerReferee referee) {
+    /** @param joinsPause whether a peer that names this cluster id, or none, would take part in a paused cluster */
+    IncompatiblePeers(String self, PeerReferee referee, Predicate<String> joinsPause) {
         this.self = self;
+        this.joinsPause = joinsPause;
         this.referee = referee;
     }
 
@@ -58,13 +66,19 @@ public final class IncompatiblePeers {
             return null;
         }
         boolean judged = Announcements.hasStanding(query);
-        return decide(byQuery, peer, judged ? judge(query.getStanding()) : null);
+        String cause = judged ? judge(query.getStanding()) : null;
+        return decide(byQuery, peer, cause != null ? cause : judgeRelease(query.getRelease(), query.getCluster()));
     }
 
     /** Returns whether the peer's report may be used. */
     boolean reported(String peer, MemberReport report) {
         String cause = report.hasDiverged() ? judge(report.getStanding()) : PREVIEW_2_OR_3;
+        cause = cause != null ? cause : judgeRelease(report.getRelease(), report.getCluster());
         return !byQuery.containsKey(peer) && decide(byReport, peer, cause) == null;
+    }
+
+    private @Nullable String judgeRelease(int release, String cluster) {
+        return release == 0 && joinsPause.test(cluster) ? IGNORES_PAUSE : null;
     }
 
     private @Nullable String judge(ByteString standing) {

@@ -3,6 +3,7 @@ package io.raftify.member.peers;
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
+import io.raftify.member.wire.Pause;
 
 /** The parts that track the other members. */
 public record PeerParts(
@@ -37,8 +38,11 @@ public record PeerParts(
         ClusterTime time = new ClusterTime(
                 self, clock, () -> members.now().voters(), apply.applier().state()::logTime);
         ClockWarnings clockWarnings = new ClockWarnings(self, time);
-        IncompatiblePeers incompatible =
-                new IncompatiblePeers(self, apply.applier().referee());
+        // A member of another cluster must get the refusal that tells it so.
+        IncompatiblePeers incompatible = new IncompatiblePeers(
+                self,
+                apply.applier().referee(),
+                cluster -> identity.pause() == Pause.PAUSED && !identity.isAnotherCluster(cluster));
         PeerWatch watch = new PeerWatch(
                 self,
                 members,

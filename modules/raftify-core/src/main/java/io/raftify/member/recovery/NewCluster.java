@@ -6,6 +6,7 @@ import io.raftify.member.consensus.Consensus;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.PeerRefusal;
+import io.raftify.member.wire.Pause;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DataDirectory;
@@ -83,7 +84,7 @@ public final class NewCluster {
         // Empty members that still heard of themselves as voters would elect one of themselves.
         restored = true;
         // First, so that the members of the old cluster are refused from then on.
-        if (!diskIdentity.beginCluster()) {
+        if (!diskIdentity.beginCluster(isRehearsal() ? Pause.NEVER_PAUSED : Pause.PAUSED)) {
             throw new ProposalRejectedException("Not begun: this member's disk has failed.");
         }
         log.warn("Member {} begins a new cluster alone, with what it has", self);
@@ -94,6 +95,11 @@ public final class NewCluster {
             DataDirectory.sync(note.toAbsolutePath().resolveSibling("."));
         }
         restored = false;
+    }
+
+    /** A rehearsal has no callers and acts on no other system, so it needs no pause. */
+    private boolean isRehearsal() {
+        return note != null && Files.exists(note.resolveSibling(DataLayout.REHEARSAL_NOTE));
     }
 
     /** Writes the newest of the engine's snapshots. */

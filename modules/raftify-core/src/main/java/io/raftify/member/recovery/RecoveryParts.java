@@ -2,15 +2,24 @@ package io.raftify.member.recovery;
 
 import io.raftify.member.apply.ApplyParts;
 import io.raftify.member.apply.Snapshots;
+import io.raftify.member.calls.CallParts;
 import io.raftify.member.calls.Calls;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.node.RaftNodeSettings;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The parts that write backups, replace damaged snapshots and decide when a new cluster may begin. */
 public record RecoveryParts(
-        SnapshotRenewal renewal, NewCluster newCluster, FounderGuard founder, ForcedRecovery forced, Backups backups) {
+        SnapshotRenewal renewal,
+        NewCluster newCluster,
+        ClusterPause pause,
+        FoundingCheck founding,
+        FounderGuard founder,
+        ForcedRecovery forced,
+        Backups backups) {
 
     public static RecoveryParts create(
             MemberContext context,
@@ -18,7 +27,9 @@ public record RecoveryParts(
             ApplyParts apply,
             Snapshots snapshots,
             PeerParts peers,
-            Calls commands) {
+            CallParts calls,
+            @Nullable Supplier<@Nullable String> foundingGuard) {
+        Calls commands = calls.commands();
         RaftNodeSettings settings = context.settings();
         SnapshotRenewal renewal = new SnapshotRenewal(apply.directory().path(), commands, snapshots);
         NewCluster newCluster = new NewCluster(settings, peers.identity(), consensus);
@@ -38,6 +49,9 @@ public record RecoveryParts(
                 commands,
                 snapshots,
                 peers.identity()::cluster);
-        return new RecoveryParts(renewal, newCluster, founder, forced, backups);
+        ClusterPause pause =
+                new ClusterPause(context, peers, calls.reads(), apply.applier().referee());
+        FoundingCheck founding = new FoundingCheck(context, peers, foundingGuard);
+        return new RecoveryParts(renewal, newCluster, pause, founding, founder, forced, backups);
     }
 }

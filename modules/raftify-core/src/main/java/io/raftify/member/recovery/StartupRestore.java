@@ -4,12 +4,16 @@ import io.raftify.internal.DataLayout;
 import io.raftify.internal.FileAccess;
 import io.raftify.internal.StartupWait;
 import io.raftify.member.apply.SnapshotDirectory;
+import io.raftify.member.apply.SnapshotFile;
 import io.raftify.member.consensus.Consensus;
+import io.raftify.member.peers.DiskIdentity;
 import io.raftify.node.InvalidSettingException;
+import io.raftify.node.NodeStartException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DataDirectory;
 import io.raftify.storage.DurableFiles;
+import io.raftify.storage.MemberStore;
 import io.raftify.storage.OwnerOnly;
 import io.raftify.transport.MemberTransport;
 import java.io.BufferedOutputStream;
@@ -22,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,7 +49,12 @@ public final class StartupRestore {
     private static final Duration SURVEY_TIMEOUT = Duration.ofMinutes(5);
     private static final int RECOVERY_ATTEMPTS = 20;
 
+    /** A member that has waited for its cluster keeps these through a restore, because its peers know it by that disk. */
+    private static final Set<String> DISK =
+            Set.of(DataLayout.IDENTITY, DataLayout.LOCK, DataLayout.LOG, DataLayout.NATIVE);
+
     private final RaftNodeSettings settings;
+    private final Function<RaftNodeSettings, MemberStore> stores;
     private final Function<RaftNodeSettings, MemberTransport> transports;
     private final Consensus.Factory engine;
     private final Duration surveyTimeout;
@@ -55,17 +65,20 @@ public final class StartupRestore {
 
     public StartupRestore(
             RaftNodeSettings settings,
+            Function<RaftNodeSettings, MemberStore> stores,
             Function<RaftNodeSettings, MemberTransport> transports,
             Consensus.Factory engine) {
-        this(settings, transports, engine, SURVEY_TIMEOUT);
+        this(settings, stores, transports, engine, SURVEY_TIMEOUT);
     }
 
     StartupRestore(
             RaftNodeSettings settings,
+            Function<RaftNodeSettings, MemberStore> stores,
             Function<RaftNodeSettings, MemberTransport> transports,
             Consensus.Factory engine,
             Duration surveyTimeout) {
         this.settings = settings;
+        this.stores = stores;
         this.transports = transports;
         this.engine = engine;
         this.surveyTimeout = surveyTimeout;
@@ -89,7 +102,7 @@ public final class StartupRestore {
             } else {
                 joins = settings.peers().size() > 1;
                 log.warn(
-                        "Member {} does not restore {}, because {}. Remove {} once all members are ready",
+                        "Member {} does not restore {}, because {}. Remove {} once all members have joined",
                         settings.nodeId(),
                         name,
                         objection,
@@ -106,31 +119,41 @@ public final class StartupRestore {
         try (MemberTransport transport = transports.apply(settings)) {
             boolean pending = DurableFiles.exists(pending());
             boolean started = DurableFiles.exists(dataDir().resolve(DataLayout.LOG));
-            boolean resumed =
-                    pending && started && DurableFiles.exists(dataDir().resolve(DataLayout.RESTORED_NOTE));
+            boolean hasSnapshot = SnapshotFile.newest(dataDir().resolve(DataLayout.SNAPSHOTS)) != null;
+            boolean hasNote = DurableFiles.exists(dataDir().resolve(DataLayout.RESTORED_NOTE));
+            boolean resumed = pending && started && hasSnapshot && hasNote;
             if (resumed
                     && !Files.readString(pending().resolve(DataLayout.PENDING_BACKUP_NAME))
                             .equals(name)) {
                 throw new IOException(dataDir() + " holds the unfinished restore of another backup."
                         + " Delete the data directories of all members");
             }
-            if (!resumed
-                    && (started
-                            || (!pending
-                                    && !SnapshotDirectory.contents(dataDir()).isEmpty()))) {
+            boolean empty = started
+                    ? !hasSnapshot && hasUnusedStore()
+                    : pending || SnapshotDirectory.contents(dataDir()).isEmpty();
+            if (!resumed && !empty) {
                 DurableFiles.deleteTree(pending());
                 return dataDir() + " is not empty";
             }
             String objection = settings.join()
                     ? "it has raftify.cluster.join=true"
                     : new RestoreSurvey(settings, name, transport).objection(surveyTimeout);
-            if (!resumed && pending) {
+            if (!resumed && (pending || (started && objection == null))) {
                 undo();
             }
             if (!resumed && objection == null) {
                 fill(name, download);
             }
             return objection;
+        }
+    }
+
+    private boolean hasUnusedStore() {
+        try (MemberStore store = stores.apply(settings)) {
+            return DiskIdentity.isUnused(store);
+        } catch (NodeStartException unreadable) {
+            // The start reports or repairs it.
+            return false;
         }
     }
 
@@ -154,10 +177,10 @@ public final class StartupRestore {
         }
     }
 
-    /** The directory was empty before the restore began, and no member has run on it. */
+    /** The directory had no data before the restore began, and no member has run on it since. */
     private void undo() throws IOException {
         for (Path entry : SnapshotDirectory.contents(dataDir())) {
-            if (!entry.equals(pending())) {
+            if (!entry.equals(pending()) && !DISK.contains(String.valueOf(entry.getFileName()))) {
                 DurableFiles.deleteTree(entry);
             }
         }
@@ -181,7 +204,7 @@ public final class StartupRestore {
             log.info("Member {} has restored {} for a rehearsal", settings.nodeId(), name);
         } else {
             log.warn(
-                    "Member {} has restored {}. Remove {} once all members are ready",
+                    "Member {} has restored {}. Remove {} once all members have joined",
                     settings.nodeId(),
                     name,
                     PROPERTY);

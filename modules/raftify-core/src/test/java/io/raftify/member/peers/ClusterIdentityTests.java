@@ -34,6 +34,7 @@ class ClusterIdentityTests {
         };
         try (MemberStore store = MemberParts.openStore(settings)) {
             DiskIdentity identity = new DiskIdentity("n1", members, store, disk::add, () -> 0, () -> 0, index -> 0);
+            identity.allowFounding();
             MemberReport report =
                     MemberReport.newBuilder().setCluster("existing").build();
             identity.answered("n2", report.toBuilder().setOtherDiskKnown(true).build());

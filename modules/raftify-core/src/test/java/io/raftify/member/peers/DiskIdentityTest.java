@@ -49,7 +49,7 @@ class DiskIdentityTest {
     }
 
     private DiskIdentity of(String self, MemberStore itsStore) {
-        return new DiskIdentity(
+        DiskIdentity identity = new DiskIdentity(
                 self,
                 () -> members,
                 itsStore,
@@ -57,6 +57,8 @@ class DiskIdentityTest {
                 storedTerm::get,
                 storedIndex::get,
                 index -> storedTerm.get());
+        identity.allowFounding();
+        return identity;
     }
 
     @Test

@@ -104,7 +104,7 @@ class IncompatiblePeersTests {
 
     @Test
     void peerOfPreview3IsRefusedByItsReport() {
-        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE);
+        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE, cluster -> false);
 
         assertThat(peers.reported("n2", MemberReport.getDefaultInstance())).isFalse();
         assertThat(peers.queried("n2", QUERY)).isNull();
@@ -210,7 +210,7 @@ class IncompatiblePeersTests {
     @Tag("slow")
     @Test
     void noQueryBreaksTheCheckOrHasALastingEffect() {
-        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE);
+        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE, cluster -> false);
         Logger logger = (Logger) LoggerFactory.getLogger(IncompatiblePeers.class);
         logger.setLevel(Level.OFF);
         try {

@@ -141,6 +141,7 @@ class NewcomerTests {
     private void restart() {
         identity = new DiskIdentity(
                 "n2", () -> Set.of("n1", "n2"), store, writes::add, () -> lastTerm, () -> lastIndex, index -> lastTerm);
+        identity.allowFounding();
     }
 
     private void finishWrites() {

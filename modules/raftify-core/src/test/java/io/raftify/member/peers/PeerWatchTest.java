@@ -57,7 +57,7 @@ class PeerWatchTest {
             introductions,
             new Announcements(peer -> {}),
             new ClusterTime("n1", MemberClock.SYSTEM, settings.peers()::keySet, () -> 0),
-            new IncompatiblePeers("n1", Referee.NONE),
+            new IncompatiblePeers("n1", Referee.NONE, cluster -> false),
             query -> {});
 
     private static MemberReport inTerm(long term) {

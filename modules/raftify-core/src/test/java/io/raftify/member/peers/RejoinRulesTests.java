@@ -238,6 +238,7 @@ class RejoinRulesTests {
                 () -> term,
                 store.log()::getLastLogIndex,
                 index -> term);
+        identity.allowFounding();
     }
 
     private void append(long inTerm, long upTo) {

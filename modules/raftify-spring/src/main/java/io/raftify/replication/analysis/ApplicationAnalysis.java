@@ -84,6 +84,7 @@ public final class ApplicationAnalysis {
     private List<Setting> settingsOfCommands = List.of();
     private Map<Field, String> transientReads = Map.of();
     private Set<Method> unfitForJournals = Set.of();
+    private Set<Method> addingToJournals = Set.of();
     private AtomicRules atomicRules = new AtomicRules(List.of(), Map.of(), InnerCommands.UNREAD);
     private @Nullable Set<Field> fieldsOfOtherCode;
 
@@ -130,6 +131,7 @@ public final class ApplicationAnalysis {
             atomicRules = AtomicRules.check(commands, commandsAreRead, atomicRules);
             findings.addAll(atomicRules.findings());
             unfitForJournals = JournalRule.unfitCommands(commands);
+            addingToJournals = JournalRule.addingCommands(commands);
 
             findings.addAll(rules.checkWith(queries));
             state.users()
@@ -304,6 +306,11 @@ public final class ApplicationAnalysis {
     /** The commands and timers that can change a journal, but do not declare {@code atomic = true}. */
     public Set<Method> unfitForJournals() {
         return unfitForJournals;
+    }
+
+    /** The commands and timers that can add to a journal, without those that adopt its receiver's entries. */
+    public Set<Method> addingToJournals() {
+        return addingToJournals;
     }
 
     /**

@@ -7,36 +7,59 @@ import io.raftify.replication.bytecode.Classes;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the commands and timers that can change a journal, but are not atomic at every format level. */
+/** Finds the commands and timers that can change a journal. */
 @NullMarked
 final class JournalRule {
 
     private static final String JOURNAL = "io.raftify.replication.journal.Journal";
-    private static final Set<String> CHANGING_METHODS = Set.of("add", "continueAfter");
+    private static final String ADD = "add";
+    private static final String ADOPT = "continueAfter";
+    private static final Set<String> CHANGING_METHODS = Set.of(ADD, ADOPT);
 
     private JournalRule() {}
 
+    /** Those that are not atomic at every format level. */
     static Set<Method> unfitCommands(Reach reach) {
+        return commandsThatChange(
+                reach,
+                call -> !call.code().isReviewed(Deterministic.Kind.ATOMIC),
+                atomicity -> atomicity != Atomicity.DECLARED);
+    }
+
+    /** Those that can add an entry, and never adopt the receiver's entries. A journal's own {@code add} is one of them. */
+    static Set<Method> addingCommands(Reach reach) {
+        Set<Method> adding = commandsThatChange(reach, call -> call.name().equals(ADD), any -> true);
+        adding.removeAll(commandsThatChange(reach, call -> call.name().equals(ADOPT), any -> true));
+        reach.application().replicatedBeans().stream()
+                .filter(bean -> isJournal(bean.type()))
+                .flatMap(bean -> bean.commands().stream())
+                .filter(command -> command.getName().equals(ADD))
+                .forEach(adding::add);
+        return adding;
+    }
+
+    private static Set<Method> commandsThatChange(Reach reach, Predicate<Call> counts, Predicate<Atomicity> wanted) {
         Set<Site> changes = reach.calls()
-                .filter(call -> changesJournal(reach, call) && !call.code().isReviewed(Deterministic.Kind.ATOMIC))
+                .filter(call -> changesJournal(reach, call) && counts.test(call))
                 .collect(Collectors.toSet());
-        Set<Method> unfit = new HashSet<>();
+        Set<Method> found = new HashSet<>();
         if (changes.isEmpty()) {
-            return unfit;
+            return found;
         }
         CommandPaths paths = new CommandPaths(reach, reach.leadingTo(changes));
         for (Application.Bean bean : reach.application().replicatedBeans()) {
             bean.atomicity().forEach((command, atomicity) -> {
-                if (atomicity != Atomicity.DECLARED
+                if (wanted.test(atomicity)
                         && runsAny(changes, CallGraph.signatureOf(bean.type(), command), paths, reach)) {
-                    unfit.add(command);
+                    found.add(command);
                 }
             });
         }
-        return unfit;
+        return found;
     }
 
     private static boolean runsAny(Set<Site> sites, Signature command, CommandPaths paths, Reach reach) {
@@ -50,7 +73,10 @@ final class JournalRule {
         return called != null
                 && CHANGING_METHODS.contains(call.name())
                 && call.descriptor().contains("Lio/raftify/annotation/CommandContext;)")
-                && Classes.withSupertypes(called.owner())
-                        .anyMatch(type -> type.getName().equals(JOURNAL));
+                && isJournal(called.owner());
+    }
+
+    private static boolean isJournal(Class<?> type) {
+        return Classes.withSupertypes(type).anyMatch(each -> each.getName().equals(JOURNAL));
     }
 }

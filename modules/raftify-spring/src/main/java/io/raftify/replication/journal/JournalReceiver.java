@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A singleton bean that stores the entries of one {@link Journal} outside the cluster. Every member needs it, and a client does not. The
  * leader calls it through its proxy, on one thread at a time, and retries after an exception. For a SQL database, extend
- * {@link JdbcJournalReceiver}.
+ * {@link JdbcJournalReceiver}. The member that resumes a paused cluster calls {@link #position} too.
  *
  * <p>Only {@link #position} and {@link #store} may do I/O. The other methods must always return the same value.
  *

@@ -94,6 +94,11 @@ final class JournalSender<E> implements OwnEffect {
         }
     }
 
+    /** Throws a {@link MismatchException} unless the receiver can continue with this journal. It sends and records nothing. */
+    void requireMatch() throws Exception {
+        var unused = journal.confirmedAfter(position());
+    }
+
     private Position position() throws Exception {
         return Objects.requireNonNull(
                 receiver.position(),

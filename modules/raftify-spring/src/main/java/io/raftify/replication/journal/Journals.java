@@ -9,12 +9,14 @@ import io.raftify.replication.scan.Mocks;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.timers.StandInHandler;
 import io.raftify.replication.timers.TaskHandlers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public final class Journals {
     private final Exposure exposure;
     private final boolean client;
     private final List<JournalSender<?>> senders = new ArrayList<>();
+    private final List<ResumeCheck> resumeChecks = new ArrayList<>();
 
     /** For the name of a journal, that of its receiver. */
     private final Map<String, String> receivers = new HashMap<>();
@@ -126,6 +129,7 @@ public final class Journals {
         JournalSender<E> sender = new JournalSender<>(journalName, receiver, exposure);
         tasks.addOwn(bean, sender);
         senders.add(sender);
+        resumeChecks.add(new ResumeCheck(journalName, sender));
     }
 
     @SuppressWarnings("ReferenceEquality") // A subclass of Journal may override equals.
@@ -149,6 +153,20 @@ public final class Journals {
                             "Declare a JournalReceiver bean whose journal() returns it. Every member needs that bean,"
                                     + " so check its conditions and profiles.");
         }
+    }
+
+    /** See {@link io.raftify.node.Referee#objectionToResume}. */
+    public CompletableFuture<@Nullable String> objectionToResume(Duration timeout) {
+        List<CompletableFuture<@Nullable String>> objections =
+                resumeChecks.stream().map(check -> check.objection(timeout)).toList();
+        return CompletableFuture.allOf(objections.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    String found = objections.stream()
+                            .map(CompletableFuture::join)
+                            .filter(Objects::nonNull)
+                            .collect(Collectors.joining(" "));
+                    return found.isEmpty() ? null : found + " To resume anyway, run 'raftify resume --force'.";
+                });
     }
 
     /** Only the leader makes attempts, so what a former leader has found can be outdated. */

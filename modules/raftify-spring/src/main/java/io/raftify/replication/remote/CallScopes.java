@@ -20,17 +20,17 @@ public final class CallScopes {
     private volatile @Nullable Session latest;
 
     /**
-     * Returns null for a call that has neither a key nor a timeout.
+     * Returns the scope of a client's call.
      *
      * @param key the idempotency key; empty for none
      * @param timeout how long the client still waits; zero if it did not say
      */
-    public @Nullable CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
+    public CallScope of(String command, String key, @Nullable Retry retry, Duration timeout) {
         if (key.isEmpty()) {
-            return timeout.isZero() ? null : new CallScope(null, null, null, command, timeout, false);
+            return new CallScope(null, null, null, command, timeout, false, false);
         }
         if (retry == null) {
-            return new CallScope(key, null, null, command, timeout, false);
+            return new CallScope(key, null, null, command, timeout, false, false);
         }
         return new CallScope(
                 key,
@@ -38,7 +38,8 @@ public final class CallScopes {
                 retry.getSequence() == 0 ? null : session(retry),
                 command,
                 timeout,
-                true);
+                true,
+                false);
     }
 
     private ClientCall session(Retry retry) {

@@ -12,6 +12,7 @@ import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.RemoteCommandException;
 import io.raftify.replication.ReplicationSettings;
+import io.raftify.replication.admission.PausedCommands;
 import io.raftify.replication.call.CallProgress;
 import io.raftify.replication.call.CallRules;
 import io.raftify.replication.call.RemoteLibrary;
@@ -48,6 +49,7 @@ public final class StreamedCalls {
     private final RemoteMethods jsonMethods;
     private final RemoteMethods typedMethods;
     private final TaskHandlers tasks;
+    private final PausedCommands paused;
     private final JsonValues json;
     private final TypedValues typed;
     private final Supplier<List<RemoteLibrary>> libraries;
@@ -60,11 +62,13 @@ public final class StreamedCalls {
     public StreamedCalls(
             BeanCatalog catalog,
             TaskHandlers tasks,
+            PausedCommands paused,
             BeanFactory beanFactory,
             RemoteMethods jsonMethods,
             JsonValues json,
             TypedValues typed) {
         this.tasks = tasks;
+        this.paused = paused;
         this.json = json;
         this.typed = typed;
         this.jsonMethods = jsonMethods;
@@ -134,6 +138,10 @@ public final class StreamedCalls {
         void prepare() throws Exception {
             RemoteMethod found = find();
             method = found;
+            if (!request.getQuery()) {
+                // A library may make the call itself, outside the scope that tells the admission of the client.
+                paused.check(found.signature(), true);
+            }
             if (request.getRetry().getSequence() != 0 && (request.getKey().isEmpty() || !found.allowsSession())) {
                 client.accept(Failures.keyRequired(request));
                 return;
@@ -253,7 +261,7 @@ public final class StreamedCalls {
             }
         }
 
-        private @Nullable CallScope scopeOf(RemoteMethod command) {
+        private CallScope scopeOf(RemoteMethod command) {
             Retry retry = request.hasRetry() ? request.getRetry() : null;
             long timeout = timeoutNanos();
             Duration left = Duration.ofNanos(timeout == 0 ? 0 : Math.max(1, timeout - (System.nanoTime() - arrived)));

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param session takes the place of the key, but only for {@code command}, because advice may call others
  * @param timeout how long the client still waits; zero if it did not say
  * @param retries whether the client sends the call again after an unknown outcome
+ * @param ofOperator whether the caller has asked to be served while the cluster is paused
  */
 public record CallScope(
         @Nullable String key,
@@ -20,7 +21,8 @@ public record CallScope(
         @Nullable ClientCall session,
         String command,
         Duration timeout,
-        boolean retries) {
+        boolean retries,
+        boolean ofOperator) {
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
@@ -29,9 +31,20 @@ public record CallScope(
 
     private static final ThreadLocal<@Nullable CallScope> CURRENT = new ThreadLocal<>();
 
-    /** That of the call on this thread; null if it has neither a key nor a timeout. */
+    /** That of the remote call on this thread; null if there is none. */
     public static @Nullable CallScope current() {
         return CURRENT.get();
+    }
+
+    /** Whether this thread runs a call of a client, which a paused cluster refuses. */
+    public static boolean isOfClient() {
+        CallScope scope = CURRENT.get();
+        return scope != null && !scope.ofOperator;
+    }
+
+    /** The same call, made by an operator. */
+    public CallScope byOperator() {
+        return new CallScope(key, keyed, session, command, timeout, retries, true);
     }
 
     /** How long the member waits for a command of this call, if it would otherwise wait for the given time. */
