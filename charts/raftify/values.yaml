@@ -23,8 +23,8 @@ members:
   replicas: 3
   # The first pods create the cluster, and must be a majority at the installation. The others join it.
   founders: 3
-  # Leave a pod pending rather than put two members on one node.
-  requireSeparateNodes: false
+  # Leave a pod pending rather than put two members on one node, whose failure would stop the cluster or lose its data.
+  requireSeparateNodes: true
   # How long the Services still route to a member that cannot serve. The default is four times the
   # raftify.election.timeout in these values, and at least 4.
   # unreadySeconds: 20
@@ -38,8 +38,6 @@ members:
   # So does one in the environment or a system property, but not one in the application's own application.properties.
   # The -X options in members.javaOptions do not count.
   deriveRevision: false
-  # Set raftify.timers.paused, as a restore needs. A change restarts the members one at a time, and is no other build.
-  pauseTimers: false
   # A larger heap for the state, and a short DNS cache to find replaced pods.
   javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
   # Set no CPU limit: a throttled member misses heartbeats.
@@ -91,6 +89,10 @@ backup:
   keepDaily: 14
   # The name of a backup to start from if all volumes are empty. Remove it after the restore.
   restore: ""
+  # The id of a restored cluster, whose pause ends when one pod is deleted. `raftify resume` needs no restart.
+  resume: ""
+  # The ids of earlier clusters whose data you give up.
+  abandoned: []
   s3:
     endpoint: ""
     region: ""

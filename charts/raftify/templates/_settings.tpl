@@ -53,9 +53,6 @@ spring.grpc.server.ssl: {enabled: true, bundle: raftify-server, client-auth: req
 {{ include "raftify.bundle" "server" }}
 {{- end }}
 {{- end }}
-{{- if .Values.members.pauseTimers }}
-raftify.timers.paused: true
-{{- end }}
 {{- with .Values.backup }}
 {{- if .location }}
 raftify.backup:

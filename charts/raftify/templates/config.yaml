@@ -14,4 +14,10 @@ data:
     {{- with $.Values.backup.restore }}
     raftify.backup.restore: {{ quote . }}
     {{- end }}
+    {{- with $.Values.backup.resume }}
+    raftify.backup.resume: {{ quote . }}
+    {{- end }}
+    {{- with $.Values.backup.abandoned }}
+    raftify.backup.abandoned: {{ join "," . | quote }}
+    {{- end }}
   {{- end }}

@@ -290,9 +290,12 @@ class ScheduledBackupsTests {
             loseDisks(members, List.of("n1"));
             List<String> before = backups();
 
-            members.start();
+            restart(
+                    members,
+                    "raftify.backup.keep=1",
+                    "raftify.backup.keep-daily=0",
+                    "raftify.backup.abandoned=" + clusterOf(before.get(0)));
             String first = awaitBackup(members);
-            assertThat(members.bean("n1", RaftNode.class).warnings()).containsKey("notRestored");
             patiently().ignoreExceptions().until(() -> !backups().contains(first));
             assertThat(backups()).containsAll(before);
 
@@ -373,43 +376,126 @@ class ScheduledBackupsTests {
         plant("test/lost/20990101T000000Z-1.zip");
         plant("test/lost/20260101T000000Z-1000.zip");
         try (Members members = members(1)) {
-            members.start();
-            assertThat(awaitWarning(members, "notRestored")).contains("restore=test/lost/20260101T000000Z-1000.zip");
+            assertThatThrownBy(() -> members.start("n1"))
+                    .hasStackTraceContaining("restore=test/lost/20260101T000000Z-1000.zip");
 
             plant("test/copy/20260102T000000Z-2000.zip");
-            patiently()
-                    .untilAsserted(() -> assertThat(awaitWarning(members, "notRestored"))
-                            .contains("-1000.zip", "-2000.zip")
-                            .doesNotContain("restore="));
+            assertThatThrownBy(() -> members.start("n1"))
+                    .rootCause()
+                    .hasMessageContainingAll("-1000.zip", "-2000.zip", "abandoned=copy,lost.")
+                    .hasMessageNotContaining("restore=");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void anEmptyMemberFoundsNoClusterBesideItsBackupsAndCanThenRestoreOne() throws IOException {
+        try (Members members = members(1)) {
+            members.start();
+            List<Integer> expected = add(members, "n1", 3, 10);
+            awaitBackup(members);
+            loseDisks(members, ALL);
+            String name = newest(files().stream(), 0).orElseThrow();
+
+            assertThatThrownBy(() -> members.start("n1"))
+                    .rootCause()
+                    .hasMessageContainingAll(
+                            "raftify.backup.restore=" + name, "raftify.backup.abandoned=" + clusterOf(name));
+            assertThatThrownBy(() -> restart(members, "raftify.backup.restore=test/typo.zip"))
+                    .hasMessageContaining("does not exist");
+            restart(members, "raftify.backup.restore=" + name);
+
+            assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(expected);
         }
     }
 
     @Test
     @Tag("slow")
-    void aRepeatedRestoreWarnsOfNewerBackupsUntilTheyAreAbandoned() throws IOException {
+    void emptyMembersWaitBesideTheirBackupsAndRestoreOneInARollingRestart() throws IOException {
+        try (Members members = members(3)) {
+            members.start();
+            List<Integer> expected = add(members, "n2", 5, 10);
+            String name = awaitBackup(members);
+            loseDisks(members, ALL);
+
+            members.start();
+            for (String id : ALL) {
+                RaftNode node = members.bean(id, RaftNode.class);
+                patiently()
+                        .untilAsserted(() -> assertThat(node.warnings().get("notFounded"))
+                                .contains("raftify.backup.restore=", "raftify.backup.abandoned=" + clusterOf(name)));
+                assertThat(node.clusterId()).isNull();
+                assertThat(node.status().term()).isZero();
+            }
+
+            restore(members, name);
+            for (String id : ALL) {
+                members.stop(id);
+                members.start(id);
+            }
+            awaitComplete(members, expected);
+            assertThat(warnings(members)).doesNotContainKey("notFounded");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anUnreachableLocationHoldsUpOnlyTheFounding() throws IOException {
+        Files.createFile(location());
+        try (Members members = members(3)) {
+            members.start();
+            assertThat(awaitWarning(members, "notFounded")).contains("cannot be listed");
+
+            Files.delete(location());
+            ALL.forEach(members::awaitReady);
+            List<Integer> expected = add(members, "n2", 5, 10);
+            awaitBackup(members);
+
+            loseDisks(members, List.of("n1"));
+            members.start("n1");
+            awaitComplete(members, expected);
+
+            ALL.forEach(members::stop);
+            Files.move(location(), directory.resolve("moved"));
+            Files.createFile(location());
+            loseDisks(members, List.of("n1"));
+            members.start();
+            awaitComplete(members, expected);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aForgottenPropertyRestoresNothingUntilTheLaterClusterIsNamedOrAbandoned() throws IOException {
         try (Members members = members(1)) {
             members.start();
-            add(members, "n1", 1, 10);
+            List<Integer> oldest = add(members, "n1", 1, 10);
             awaitBackup(members);
             loseDisks(members, ALL);
-            restore(members, newest(files().stream(), 0).orElseThrow());
-            members.start();
+            String forgotten =
+                    "raftify.backup.restore=" + newest(files().stream(), 0).orElseThrow();
+            restart(members, forgotten);
+            List<Integer> earlier = add(members, "n1", 2, 10);
+            String chosen = awaitBackup(members);
             add(members, "n1", 5, 10);
-            String lost = awaitBackup(members).split("/", -1)[1];
-            assertThat(warnings(members)).doesNotContainKeys("backupsCompete", "notRestored");
-
+            String lost = clusterOf(awaitBackup(members));
+            assertThat(warnings(members)).doesNotContainKey("backupsCompete");
             loseDisks(members, ALL);
-            members.start();
-            awaitBackup(members);
-            assertThat(warnings(members).get("backupsCompete")).contains("abandoned=" + lost + " ");
 
-            restart(members);
-            assertThat(awaitWarning(members, "backupsCompete")).contains("test/" + lost);
+            assertThatThrownBy(() -> members.start("n1"))
+                    .hasMessageContainingAll("a later cluster", "restore=test/" + lost, "abandoned=" + lost + ".");
 
-            restart(members, "raftify.backup.abandoned=" + lost);
-            add(members, "n1", 1, 10);
+            // An older backup of the latest cluster is a choice, and no leftover.
+            restart(members, "raftify.backup.restore=" + chosen);
+            assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(earlier);
+            String third = clusterOf(awaitBackup(members));
+            assertThat(awaitWarning(members, "backupsCompete")).contains("test/" + lost, "abandoned=" + lost + " ");
+            loseDisks(members, ALL);
+
+            restart(members, forgotten, "raftify.backup.abandoned=" + lost + "," + third);
+            assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(oldest);
             awaitBackup(members);
-            assertThat(warnings(members)).doesNotContainKeys("backupsCompete", "notRestored");
+            assertThat(warnings(members)).doesNotContainKey("backupsCompete");
         }
     }
 
@@ -456,7 +542,7 @@ class ScheduledBackupsTests {
             for (int start = 0; start < 2; start++) {
                 restart(members, rehearse);
                 assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(expected);
-                assertThat(warnings(members)).containsKey("rehearsal");
+                assertThat(warnings(members)).containsKey("rehearsal").doesNotContainKey("paused");
                 Reports reports = members.bean("n1", Reports.class);
                 reports.poll();
                 patiently()
@@ -489,6 +575,7 @@ class ScheduledBackupsTests {
 
             restore(members, name);
             Reports second = members.start().bean("n1", Reports.class);
+            members.bean("n1", RaftNode.class).resume(false, Duration.ofMinutes(1)).join();
 
             patiently().until(() -> second.sent().containsKey(last));
             assertThat(second.sent().get(last)).isEqualTo(first.sent().get(last));
@@ -501,6 +588,10 @@ class ScheduledBackupsTests {
         String name = awaitBackup(members);
         assertThat(location().resolve(name).getParent()).isDirectoryContaining("glob:**/from-" + parent + "-*.origin");
         return name;
+    }
+
+    private static String clusterOf(String backup) {
+        return backup.split("/", -1)[1];
     }
 
     private void plant(String name) throws IOException {

@@ -139,9 +139,9 @@ class BackupJobTests {
         plant("shop/lost-cluster", at(-1), true);
         plant("shop/lost-cluster", at(0), false);
 
-        assertThat(run(at(0)).lineage().notRestored())
-                .contains("raftify.backup.restore=" + StoredBackup.name("shop/lost-cluster", at(-1), 1));
-        assertThat(run(at(1)).lineage().notRestored())
+        assertThat(run(at(0)).lineage().competing())
+                .contains(StoredBackup.name("shop/lost-cluster", at(-1), 1));
+        assertThat(run(at(1)).lineage().competing())
                 .as("after a restart")
                 .contains("raftify.backup.abandoned=lost-cluster");
     }
@@ -150,7 +150,7 @@ class BackupJobTests {
     void theFirstClusterOfANameHasNothingToRestore() throws IOException {
         plant("other/cluster", at(-1), true);
 
-        assertThat(run(at(0)).lineage().notRestored()).isNull();
+        assertThat(run(at(0)).lineage().competing()).isNull();
     }
 
     @Test

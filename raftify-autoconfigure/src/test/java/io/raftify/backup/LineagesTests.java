@@ -97,6 +97,33 @@ class LineagesTests {
         assertThat(all("running")).containsExactly(production, copy);
     }
 
+    @Test
+    void aClusterIsLaterIfItDescendsFromTheBackupOrIsUnrelatedAndWroteAfterIt() {
+        backup("pilot", "20240601", 900);
+        String older = backup("a", "20260309", 5);
+        String lost = backup("a", "20260310", 10);
+        assertThat(laterThan(older)).isEmpty();
+        assertThat(laterThan("by-hand.zip")).isEmpty();
+
+        origin("b", "a", 10);
+        assertThat(laterThan(lost)).as("b has no backup").isEmpty();
+
+        String slowClock = backup("b", "20200101", 12);
+        assertThat(laterThan(lost)).containsExactly(slowClock);
+        assertThat(laterThan("by-hand.zip")).containsExactly(slowClock);
+        assertThat(laterThan(lost, "b")).isEmpty();
+        assertThat(laterThan(slowClock, "pilot")).as("its parent").isEmpty();
+
+        String withoutOrigin = backup("c", "20260311", 1);
+        assertThat(laterThan(lost, "b")).containsExactly(withoutOrigin);
+    }
+
+    private List<String> laterThan(String name, String... abandoned) {
+        return lineages(abandoned).laterThan(StoredBackup.parse(name, files).orElse(null)).stream()
+                .map(StoredBackup::name)
+                .toList();
+    }
+
     private List<String> all(String running) {
         return lineages().all(running).stream().map(StoredBackup::name).toList();
     }

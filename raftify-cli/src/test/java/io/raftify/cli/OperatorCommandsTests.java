@@ -159,8 +159,12 @@ class OperatorCommandsTests {
             assertThat(member.succeeds("status").out())
                     .contains("level 5", "raftify recover")
                     .doesNotContain("pending");
-            member.succeeds("recover", "--keep=n1");
+            assertThat(member.succeeds("recover", "--keep=n1").out()).contains("raftify resume");
             assertThat(health.health().getDetails()).doesNotContainKey("restored");
+            assertThat(member.succeeds("status").out()).contains("The cluster is paused");
+            assertThat(member.succeeds("resume").out()).contains("is resumed");
+            assertThat(member.succeeds("resume").out()).contains("not paused");
+            assertThat(health.health().getDetails()).doesNotContainKey("paused");
             assertThat(member.addName()).isEqualTo(3);
         }
     }

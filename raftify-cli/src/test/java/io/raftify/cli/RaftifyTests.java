@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.FreePorts;
+import io.raftify.node.RaftNode;
 import io.raftify.testing.Processes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -156,8 +157,9 @@ class RaftifyTests {
         Processes.run(unpack.directory(data.toFile()), Duration.ofMinutes(2)).successfully();
 
         startTheFirst();
-        assertThat(run("recover", "--keep", "n1").exitCode()).isZero();
+        assertThat(run("recover", "--keep", "n1", "--resume").exitCode()).isZero();
 
+        assertThat(n1.getBean(RaftNode.class).isPaused()).isFalse();
         assertThat(n1.getBean(Names.class).add("after")).isEqualTo(2);
     }
 

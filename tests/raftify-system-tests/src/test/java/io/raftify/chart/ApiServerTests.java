@@ -209,10 +209,10 @@ class ApiServerTests {
     }
 
     @Test
-    void membersShareTheOnlyNodeUnlessThatIsForbidden() throws Exception {
-        assertThat(schedule("single", List.of(""))).containsExactly("single-0", "single-0", "single-0");
-        assertThat(schedule("strict", List.of(""), "--set=members.requireSeparateNodes=true"))
-                .containsExactlyInAnyOrder("strict-0", "", "");
+    void membersShareTheOnlyNodeOnlyIfThatIsAllowed() throws Exception {
+        assertThat(schedule("single", List.of(""), "--set=members.requireSeparateNodes=false"))
+                .containsExactly("single-0", "single-0", "single-0");
+        assertThat(schedule("strict", List.of(""))).containsExactlyInAnyOrder("strict-0", "", "");
     }
 
     /**

@@ -133,12 +133,14 @@ class ChartTests {
 
     @Test
     @Tag("slow")
-    void pauseOfTheTimersIsInTheMembersTemplateSoThatItsEndRestartsThem() throws Exception {
-        Release paused = Release.render("--set=members.pauseTimers=true,clients.enabled=true");
+    void resumingAndAbandoningReachEachPodWithoutARollout() throws Exception {
+        Release resumed = Release.render("--set=backup.resume=c3,backup.abandoned={c1,c2}");
 
-        assertThat(Release.settings(paused.memberTemplate())).contains("raftify.timers.paused: true");
-        assertThat(Release.settings(paused.clientTemplate())).doesNotContain("raftify.timers.paused");
-        assertThat(Release.settings(Release.render().memberTemplate())).doesNotContain("raftify.timers.paused");
+        assertThat(resumed.memberTemplate()).isEqualTo(Release.render().memberTemplate());
+        assertThat(settings(resumed, 2).path("raftify.backup.resume").asString())
+                .isEqualTo("c3");
+        assertThat(settings(resumed, 2).path("raftify.backup.abandoned").asString())
+                .isEqualTo("c1,c2");
     }
 
     @Test
@@ -163,7 +165,7 @@ class ChartTests {
             true  | volumes[0].name=fees,volumes[0].configMap.name=fees-2
             true  | volumeMounts[0].name=tmp,volumeMounts[0].mountPath=/fees
             false | members.replicas=5
-            false | members.pauseTimers=true
+            false | backup.resume=c1
             false | members.resources.limits.memory=2Gi
             false | members.javaOptions=-Xmx2g -Dshop.fee=1 -Xss1m
             false | members.unreadySeconds=9,startupSeconds=60,livenessSeconds=30,http.actuatorPath=/manage

@@ -52,6 +52,7 @@ final class Installation implements AutoCloseable {
         set("backup.location", "/backups");
         set("backup.interval", "10s");
         set("clusterName", "shop");
+        set("members.requireSeparateNodes", "false");
         set("grpc.enabled", "true");
         set("grpc.service", "true");
         set("tls", "secret");

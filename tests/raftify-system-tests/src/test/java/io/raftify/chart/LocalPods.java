@@ -58,6 +58,11 @@ final class LocalPods implements AutoCloseable {
 
     /** Stops surplus and outdated pods, starts missing ones, and waits until all are ready. The client has the Deployment's name. */
     void apply(Release next) throws Exception {
+        applyWithoutWaiting(next);
+        running.forEach(this::awaitReady);
+    }
+
+    void applyWithoutWaiting(Release next) throws Exception {
         release = next;
         Map<String, JsonNode> wanted = new LinkedHashMap<>();
         members().forEach(member -> wanted.put(member, release.memberTemplate()));
@@ -74,7 +79,6 @@ final class LocalPods implements AutoCloseable {
                 start(pod.getKey(), pod.getValue());
             }
         }
-        running.forEach(this::awaitReady);
     }
 
     void delete(String name) {

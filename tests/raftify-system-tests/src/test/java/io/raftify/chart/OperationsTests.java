@@ -94,8 +94,12 @@ class OperationsTests {
         for (int i = 0; i < 3; i++) {
             pods.deleteClaim("data-box-office-" + i);
         }
-        pods.apply(Release.render(backups, "--set=backup.restore=" + name));
+        pods.applyWithoutWaiting(Release.render(backups, "--set=backup.restore=" + name));
         assertVoters(3);
+        String paused = get(FIRST, "/actuator/raft").at("/warnings/paused").asString();
+        String clusterId = paused.replaceFirst(".*raftify\\.backup\\.resume=(\\S+)\\.", "$1");
+        pods.delete("box-office-2");
+        pods.apply(Release.render(backups, "--set=backup.restore=" + name + ",backup.resume=" + clusterId));
         sell("box-office-2");
 
         // A restart without the backup's name keeps the later sale.
@@ -159,7 +163,7 @@ class OperationsTests {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(assertion);
     }
 
     private JsonNode get(String pod, String path) throws IOException, InterruptedException {

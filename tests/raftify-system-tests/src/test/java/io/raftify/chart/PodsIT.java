@@ -95,6 +95,10 @@ class PodsIT {
         cluster.kubectl("delete", "pvc", "data-" + member(0), "data-" + member(1), "data-" + member(2));
         sales.forgetAllBut(sold);
         cluster.apply("--set=backup.restore=" + backup);
+        awaitVoters(3);
+        assertThat(isServing(0)).isFalse();
+        assertThat(cluster.helm("get", "notes", NAME)).contains("raftify resume", "--wait");
+        Sales.call(cluster.pod(0).resolve("/actuator/raft/resume"), "{}");
         awaitAllSales(3);
 
         assertThat(cluster.describe()).contains("has restored").doesNotContain("raftify recover", "raftify add");

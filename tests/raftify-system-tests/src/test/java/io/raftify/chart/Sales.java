@@ -98,7 +98,7 @@ final class Sales {
         return call(address, "");
     }
 
-    private static JsonNode call(URI address, String body) throws IOException {
+    static JsonNode call(URI address, String body) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);

@@ -169,9 +169,12 @@ class JournalFaultTests {
         List<Posting> expected = new ArrayList<>(tables.rowsOf("history"));
 
         restoreCluster(backup);
-        assertThat(awaitMismatch()).contains("not in the journal's history");
+        assertThatException()
+                .isThrownBy(() -> leader().resumeCluster(false))
+                .withMessageContaining("not in the journal's history");
         leader().post("/adopt");
         leader().post("/adopt");
+        leader().resumeCluster(false);
 
         assertThat(books()).isEqualTo(lost);
         transfer(3, 4, 5);
@@ -210,7 +213,7 @@ class JournalFaultTests {
     }
 
     @Test
-    void withoutThePauseATimerForksTheHistoryUntilARebuild() throws Exception {
+    void afterAForcedResumeATimerForksTheHistoryUntilARebuild() throws Exception {
         startCluster("cluster", 1);
         leader().post("/begin-fees/1");
         awaitProgressOfDatabase();
@@ -221,6 +224,7 @@ class JournalFaultTests {
 
         restoreCluster(backup);
         Position stored = tables.position();
+        leader().resumeCluster(true);
         patiently().until(() -> lastNumber() > atMostInBackup);
 
         assertThat(awaitMismatch()).contains("not in the journal's history");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClientException;
+import tools.jackson.databind.JsonNode;
 
 /** Follows moving.md with PostgreSQL and three member processes, under traffic. Their logs are in {@code target/drills/moving}. */
 @Tag("slow")
@@ -42,7 +43,6 @@ class MoveTests {
     private static final Path PAGE = Path.of("../../docs/moving.md");
     private static final Path LOGS = Path.of("target/drills/moving");
     private static final Pattern SQL = Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL);
-    private static final String PAUSED = "--raftify.timers.paused=true";
     private static final int MEMBERS = 3;
 
     /** The hold that is open in the backup must be captured within this time. */
@@ -50,6 +50,7 @@ class MoveTests {
 
     private record Backup(String name) {}
 
+    private final List<String> earlierClusters = new ArrayList<>();
     private final List<ShopProcess> members = new CopyOnWriteArrayList<>();
     private final List<Service> instances = new CopyOnWriteArrayList<>();
     private final List<String> peers = new ArrayList<>();
@@ -147,7 +148,9 @@ class MoveTests {
 
     private void goLive(Traffic traffic) throws Exception {
         follow("ALTER ROLE payments_new LOGIN");
-        startCluster();
+        startCluster("--raftify.backup.abandoned=" + String.join(",", earlierClusters));
+        // Callers reach the members at once, so a closed bean must refuse them.
+        admitCallers();
         books.execute("INSERT INTO account VALUES (1000000, 0)");
         step("/import-accounts");
         books.execute("DELETE FROM account WHERE id = 1000000");
@@ -161,7 +164,7 @@ class MoveTests {
         assertThat(rowsAreEqual()).isTrue();
         follow("UPDATE hold SET position = -1 WHERE position > -1");
         step("/open");
-        assertThat(backUpNow()).endsWith(".zip");
+        earlierClusters.add(backUpNow().split("/", -1)[1]);
 
         traffic.awaitMore();
         patiently().until(() -> books.count("hold WHERE status = 'EXPIRED' AND id = " + openAtTheMove) == 1);
@@ -203,19 +206,47 @@ class MoveTests {
     }
 
     private void restore(String backup) throws Exception {
-        startCluster(PAUSED, "--raftify.backup.restore=" + backup);
-        members.forEach(member -> assertThat(progressOf(member).warnings()).containsKey("timersPaused"));
+        startCluster("--raftify.backup.restore=" + backup);
+        assertPaused();
+
+        // Neither another leader nor a restart without any property ends the pause.
+        ShopProcess first = members.get(0);
+        patiently().until(() -> members.stream().allMatch(MoveTests::hasTwoOtherVoters));
+        first.process().kill();
+        first.process().awaitExit();
+        awaitReady(members.get(1));
+        first.start();
+        awaitReady(first);
+        assertPaused();
+        assertThatException()
+                .isThrownBy(() -> new Service.Member(members.get(1)).hold("too-early", 1, 5, SHORT_HOLD))
+                .withMessageContaining("paused");
+        assertThatException()
+                .isThrownBy(() -> members.get(2).resumeCluster(false))
+                .withMessageContaining("adopt the receiver's entries");
+
         step("/adopt");
         assertThat(progress().isSent()).isTrue();
+        members.get(2).resumeCluster(false);
 
         for (ShopProcess member : members) {
-            member.process().terminate();
-            member.process().awaitExit();
-            member.start();
-            awaitReady(member);
+            patiently().untilAsserted(() -> member.get("/actuator/health/readiness", String.class));
         }
-        members.forEach(member -> assertThat(progressOf(member).warnings()).doesNotContainKey("timersPaused"));
         admitCallers();
+    }
+
+    private void assertPaused() {
+        for (ShopProcess member : members) {
+            assertThat(progressOf(member).warnings()).containsKey("paused");
+            assertThatException()
+                    .isThrownBy(() -> member.get("/actuator/health/readiness", String.class))
+                    .withMessageContaining("OUT_OF_SERVICE");
+        }
+    }
+
+    private static boolean hasTwoOtherVoters(ShopProcess member) {
+        JsonNode peers = member.get("/actuator/raft", JsonNode.class).path("peers");
+        return peers.valueStream().filter(peer -> peer.path("voter").asBoolean()).count() == 2;
     }
 
     private void audit(Traffic traffic) throws Exception {
@@ -255,16 +286,13 @@ class MoveTests {
         books.execute("GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO writers");
     }
 
-    /** Starts on empty disks. Callers reach the members at once, unless those are paused, so a closed bean must refuse them. */
+    /** Starts on empty disks. */
     private void startCluster(String... settings) {
         clusters++;
         for (int i = 1; i <= MEMBERS; i++) {
             members.add(start(i, settings));
         }
         members.forEach(MoveTests::awaitReady);
-        if (!List.of(settings).contains(PAUSED)) {
-            admitCallers();
-        }
     }
 
     private void admitCallers() {

@@ -50,7 +50,6 @@ import org.springframework.web.client.RestClientException;
 class BesideADatabaseTests {
 
     private static final Pattern SQL = Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL);
-    private static final String PAUSED = "--raftify.timers.paused=true";
     private static final String ADD_POSITION = "ALTER TABLE orders ADD COLUMN position bigint NOT NULL DEFAULT -1";
     private static final String RESET_POSITIONS = "UPDATE orders SET position = -1";
     private static final int BUYERS = 4;
@@ -89,7 +88,7 @@ class BesideADatabaseTests {
         postgres.create();
         jdbc = postgres.jdbc();
         String page = Files.readString(Path.of("../../docs/database.md"));
-        assertThat(page).contains(PAUSED.substring(2), ADD_POSITION, RESET_POSITIONS);
+        assertThat(page).contains(ADD_POSITION, RESET_POSITIONS);
         SQL.matcher(page).results().forEach(block -> execute(block.group(1)));
         execute("CREATE ROLE members; GRANT ALL ON orders, releases TO members");
     }
@@ -178,7 +177,7 @@ class BesideADatabaseTests {
     @Test
     void recipeBringsARestoredClusterIntoAgreement() throws Exception {
         byte[] backup = sellOutAroundABackup();
-        restore(backup, PAUSED);
+        restore(backup);
         assertThat(sale().left()).as("the tickets that would be sold again").isEqualTo(2);
 
         // The second run shows that an interrupted rebuild can be repeated.
@@ -197,7 +196,7 @@ class BesideADatabaseTests {
         byte[] backup = sellOutAroundABackup();
         // Order 5 has the ticket of order 3, whose row still says that it is reserved.
         execute("INSERT INTO orders (id, event, status, position) VALUES (5, " + EVENT + ", 'PAID', 1)");
-        restore(backup, PAUSED);
+        restore(backup);
 
         call("/rebuild");
         resume();
@@ -245,8 +244,11 @@ class BesideADatabaseTests {
     }
 
     @Test
-    void withoutThePauseAnOverdueTimerOverwritesAPaidOrder() throws Exception {
+    void withoutAnAdoptionAnOverdueTimerOverwritesAPaidOrder() throws Exception {
         restore(sellOutAroundABackup());
+        patiently().during(Duration.ofSeconds(2)).until(() -> !sale().orders().contains(new Order(2, EVENT, EXPIRED)));
+
+        resume();
 
         patiently().until(() -> sale().orders().contains(new Order(2, EVENT, EXPIRED)));
         awaitWritten();
@@ -296,22 +298,20 @@ class BesideADatabaseTests {
     }
 
     /** Starts the member when the timeout in the backup is overdue. */
-    private void restore(byte[] backup, String... settings) throws IOException {
+    private void restore(byte[] backup) throws IOException {
         ShopProcess member = members.get(0);
         member.restore(backup);
         patiently().until(() -> Instant.now().isAfter(timeToPayEnds));
-        member.startWith(settings);
+        member.start();
         patiently().untilAsserted(() -> local(member));
         member.recover();
     }
 
     private void resume() {
         ShopProcess member = members.get(0);
-        assertThat(local(member).alerts()).contains("timersPaused");
-        member.process().terminate();
-        member.process().awaitExit();
-        member.start();
-        patiently().untilAsserted(() -> assertThat(local(member).alerts()).doesNotContain("timersPaused"));
+        assertThat(local(member).alerts()).contains("paused");
+        member.resumeCluster(false);
+        assertThat(local(member).alerts()).doesNotContain("paused");
     }
 
     /** Each member has its own database user, so that one can lose its access. */

@@ -156,6 +156,7 @@ class OutboxRecipesTests {
         member.start();
         patiently().untilAsserted(member::status);
         member.recover();
+        member.resumeCluster(false);
         awaitDelivery();
         assertThat(table()).containsEntry(1L, 101L).containsKey(4L).doesNotContainKey(2L);
 
@@ -186,6 +187,7 @@ class OutboxRecipesTests {
         member.start();
         patiently().untilAsserted(member::status);
         member.recover();
+        member.resumeCluster(false);
         patiently()
                 .untilAsserted(() -> assertThat(member.state().errors())
                         .hasSize(2)

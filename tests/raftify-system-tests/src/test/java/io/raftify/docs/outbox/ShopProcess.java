@@ -43,7 +43,7 @@ public final class ShopProcess {
                 "--spring.config.name=none", // The sample's application.yml is on the class path.
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
-                "--management.endpoints.web.exposure.include=raft,raftbackup,rafttimers",
+                "--management.endpoints.web.exposure.include=health,raft,raftbackup,rafttimers",
                 "--management.endpoint.raft.access=unrestricted",
                 "--management.endpoint.rafttimers.access=unrestricted",
                 "--management.endpoint.raftbackup.access=read-only",
@@ -124,6 +124,15 @@ public final class ShopProcess {
         http.post()
                 .uri("/actuator/raft/recover")
                 .body(Map.of("nodeId", id))
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    /** Ends the pause after a restore. With {@code force}, the receivers of journals are not asked. */
+    public void resumeCluster(boolean force) {
+        http.post()
+                .uri("/actuator/raft/resume")
+                .body(Map.of("confirm", force))
                 .retrieve()
                 .toBodilessEntity();
     }

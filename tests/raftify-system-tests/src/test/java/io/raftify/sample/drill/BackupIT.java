@@ -62,6 +62,14 @@ class BackupIT {
                 member.set("raftify.backup.restore=" + backup);
             }
             cluster.startAll();
+            String paused = await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> first.get("/actuator/raft").at("/warnings/paused"), JsonNode::isString)
+                    .asString();
+            assertThat(first.ready()).isFalse();
+            cluster.killAll();
+            cluster.members().get(0).set(paused.replaceFirst(".*(raftify\\.backup\\.resume=\\S+)\\.", "$1"));
+            cluster.startAll();
             cluster.awaitReady(TIMEOUT);
 
             for (MemberProcess member : cluster.members()) {
