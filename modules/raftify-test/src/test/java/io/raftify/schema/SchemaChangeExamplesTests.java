@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +61,7 @@ class SchemaChangeExamplesTests {
                                         Map.of(7, new Venue.Buyer("Ada", null)),
                                         Map.of(7, new Venue.Sale("Ada", 1_500)),
                                         Map.of(7, new Venue.Show("Hamlet")),
+                                        Map.of(7, new Venue.Fee(new BigDecimal("0.75"))),
                                         Map.of("Ada", 1L),
                                         Map.of(),
                                         Map.of("ride", new Venue.Money(250))));

@@ -4,6 +4,7 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.stereotype.Component;
@@ -17,6 +18,8 @@ class Theatre {
     record Sale(String buyer, long cents) {}
 
     record Show(String title, String sponsor) {}
+
+    record Fee(BigDecimal amount) {}
 
     @ReplicatedState
     private final Map<Integer, String> seats = new TreeMap<>();
@@ -32,6 +35,9 @@ class Theatre {
 
     @ReplicatedState
     private final Map<String, Integer> visits = new TreeMap<>();
+
+    @ReplicatedState
+    private final Map<Integer, Fee> fees = new TreeMap<>();
 
     @ReplicatedState
     private Transit ride = new Transit();
@@ -50,6 +56,7 @@ class Theatre {
         buyers.put(seat, new Buyer(buyer));
         sales.put(seat, new Sale(buyer, 1_500));
         shows.put(seat, new Show("Hamlet", "Acme"));
+        fees.put(seat, new Fee(new BigDecimal("0.75")));
         visits.merge(buyer, 1, Integer::sum);
         ride.price = 250;
     }

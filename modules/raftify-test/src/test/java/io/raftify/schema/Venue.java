@@ -4,6 +4,8 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.Formerly;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +23,12 @@ class Venue {
 
     record Show(String title) {}
 
+    record Fee(BigDecimal amount) {
+        Fee {
+            amount = amount.setScale(2, RoundingMode.DOWN);
+        }
+    }
+
     @ReplicatedState(formerly = "seats")
     private final Map<Integer, String> places = new TreeMap<>();
 
@@ -37,6 +45,9 @@ class Venue {
     private final Map<String, Long> visits = new TreeMap<>();
 
     @ReplicatedState
+    private final Map<Integer, Fee> fees = new TreeMap<>();
+
+    @ReplicatedState
     private Transit ride = new Transit();
 
     @ReplicatedState
@@ -48,13 +59,14 @@ class Venue {
         buyers.put(seat, new Buyer(buyer, null));
         sales.put(seat, new Sale(buyer, 1_500));
         shows.put(seat, new Show("Hamlet"));
+        fees.put(seat, new Fee(new BigDecimal("0.75")));
         visits.merge(buyer, 1L, Long::sum);
         ride.price = new Money(250);
     }
 
     @Deterministic(value = "the test looks at one member", ignore = Deterministic.Kind.LOCAL_READ)
     List<Map<?, ?>> fields() {
-        return List.of(places, buyers, sales, shows, visits, refunds, Map.of("ride", ride.price));
+        return List.of(places, buyers, sales, shows, fees, visits, refunds, Map.of("ride", ride.price));
     }
 
     static class Transit {
