@@ -162,10 +162,13 @@ class OperatorCommandsTests {
             assertThat(member.succeeds("recover", "--keep=n1").out()).contains("raftify resume");
             assertThat(health.health().getDetails()).doesNotContainKey("restored");
             assertThat(member.succeeds("status").out()).contains("The cluster is paused");
+            assertThat(member.succeeds("call", "names.add", "[\"ann\"]", "--service=http://" + member.service())
+                            .out())
+                    .isEqualToIgnoringNewLines("3");
             assertThat(member.succeeds("resume").out()).contains("is resumed");
             assertThat(member.succeeds("resume").out()).contains("not paused");
             assertThat(health.health().getDetails()).doesNotContainKey("paused");
-            assertThat(member.addName()).isEqualTo(3);
+            assertThat(member.addName()).isEqualTo(4);
         }
     }
 

@@ -117,6 +117,26 @@ class IncompatiblePeersTests {
     }
 
     @Test
+    void pausedClusterRefusesOnlyThePeersOfPreview11ThatWouldTakePartInIt() {
+        IncompatiblePeers peers = new IncompatiblePeers("n1", Referee.NONE, cluster -> !cluster.equals("replaced"));
+        MemberQuery.Builder query = MemberQuery.newBuilder().setAddress("127.0.0.1:7400");
+
+        assertThat(peers.queried("n2", query.build().toByteString())).contains("paused", "raftify resume");
+        assertThat(peers.queried("n3", query.setCluster("replaced").build().toByteString()))
+                .isNull();
+        assertThat(peers.queried(
+                        "n2",
+                        query.clearCluster()
+                                .setRelease(IncompatiblePeers.RELEASE)
+                                .build()
+                                .toByteString()))
+                .isNull();
+        assertThat(peers.reported(
+                        "n4", MemberReport.newBuilder().setDiverged(false).build()))
+                .isFalse();
+    }
+
+    @Test
     void queriesAndReportsNameTheRelease() throws InvalidProtocolBufferException {
         CompletableFuture<ByteString> query = new CompletableFuture<>();
         CompletableFuture<ByteString> report = new CompletableFuture<>();
