@@ -46,7 +46,6 @@ class WallsTests {
                     .and(not(name("io.raftify.replication.call.CallProgress")))
                     .and(resideOutsideOfPackage("io.raftify.replication.remote"))
                     .and(not(name("io.raftify.replication.support.RestoreRehearsal")))
-                    .and(not(name("io.raftify.replication.support.TimerPause")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 

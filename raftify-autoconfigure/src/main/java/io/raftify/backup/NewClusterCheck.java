@@ -29,7 +29,8 @@ record NewClusterCheck(BackupStore store, String clusterName, Set<String> abando
         List<StoredBackup> newest = lineages.newest();
         return newest.isEmpty()
                 ? null
-                : event + "but " + store + " has backups of an earlier one. If the members should have data, check their"
+                : event + "but " + store
+                        + " has backups of an earlier one. If the members should have data, check their"
                         + " volumes. To continue from a backup, restart all members with raftify.backup.restore"
                         + choice(lineages, newest) + ". To begin empty instead, restart them with "
                         + abandoning(lineages.notAbandoned()) + ".";
@@ -38,7 +39,8 @@ record NewClusterCheck(BackupStore store, String clusterName, Set<String> abando
     /** Throws if a cluster that came after this backup has backups of its own. */
     void checkRestore(String name) throws IOException {
         Lineages lineages = lineages();
-        List<StoredBackup> later = lineages.laterThan(StoredBackup.parse(name, Map.of()).orElse(null));
+        List<StoredBackup> later =
+                lineages.laterThan(StoredBackup.parse(name, Map.of()).orElse(null));
         if (!later.isEmpty()) {
             List<StoredBackup> newest =
                     lineages.newest().stream().filter(later::contains).toList();

@@ -283,7 +283,8 @@ class PausedClusterTests {
     /** Starts a cluster from the backup of a member that is lost. */
     private Members restored(int size) throws IOException {
         Path location = Files.createDirectories(directory.resolve("backups"));
-        try (Members lost = new Members(1, directory.resolve("lost"), Application.class, "spring.grpc.server.enabled=false");
+        try (Members lost = new Members(
+                        1, directory.resolve("lost"), Application.class, "spring.grpc.server.enabled=false");
                 OutputStream out = Files.newOutputStream(location.resolve("by-hand.zip"))) {
             lost.start().bean("n1", Alarms.class).reset();
             RaftNode node = lost.bean("n1", RaftNode.class);

@@ -77,7 +77,9 @@ class PausedCommandsTests {
         @Override
         public Position position() throws Exception {
             connection.get();
-            return STORED.isEmpty() ? Position.START : STORED.get(STORED.size() - 1).position();
+            return STORED.isEmpty()
+                    ? Position.START
+                    : STORED.get(STORED.size() - 1).position();
         }
 
         @Override
@@ -242,7 +244,9 @@ class PausedCommandsTests {
             CompletableFuture<Long> payment = members.bean("n1", Till.class).pay(7, null);
             CompletableFuture<String> note = client.callAsync("till.note", "[]");
             await().atMost(TIMEOUT).until(() -> node.pendingProposals() == 2);
-            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> node.recover().join());
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> node.recover().join());
 
             assertThat(payment).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("can add to a journal");
             assertThat(note).failsWithin(TIMEOUT);
@@ -279,9 +283,9 @@ class PausedCommandsTests {
 
     private static void awaitStored(long... cents) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                STORED.stream().mapToLong(Entry::value).toArray())
-                        .containsExactly(cents));
+                .untilAsserted(
+                        () -> assertThat(STORED.stream().mapToLong(Entry::value).toArray())
+                                .containsExactly(cents));
     }
 
     private RaftClient client(Duration timeout) {

@@ -575,7 +575,9 @@ class ScheduledBackupsTests {
 
             restore(members, name);
             Reports second = members.start().bean("n1", Reports.class);
-            members.bean("n1", RaftNode.class).resume(false, Duration.ofMinutes(1)).join();
+            members.bean("n1", RaftNode.class)
+                    .resume(false, Duration.ofMinutes(1))
+                    .join();
 
             patiently().until(() -> second.sent().containsKey(last));
             assertThat(second.sent().get(last)).isEqualTo(first.sent().get(last));

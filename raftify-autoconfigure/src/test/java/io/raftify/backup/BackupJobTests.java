@@ -139,8 +139,7 @@ class BackupJobTests {
         plant("shop/lost-cluster", at(-1), true);
         plant("shop/lost-cluster", at(0), false);
 
-        assertThat(run(at(0)).lineage().competing())
-                .contains(StoredBackup.name("shop/lost-cluster", at(-1), 1));
+        assertThat(run(at(0)).lineage().competing()).contains(StoredBackup.name("shop/lost-cluster", at(-1), 1));
         assertThat(run(at(1)).lineage().competing())
                 .as("after a restart")
                 .contains("raftify.backup.abandoned=lost-cluster");

@@ -17,7 +17,8 @@ final class Resume extends Subcommand {
 
     @Option(
             names = "--force",
-            description = "Resumes although the receiver of a journal is ahead, has another history or cannot be reached.")
+            description =
+                    "Resumes although the receiver of a journal is ahead, has another history or cannot be reached.")
     private boolean force;
 
     @Override

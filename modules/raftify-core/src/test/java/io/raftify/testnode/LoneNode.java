@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public abstract class LoneNode implements RaftNode {
 
+    private volatile boolean paused;
+
     @Override
     public CompletableFuture<Long> leaseReadIndex(Duration timeout) {
         return readIndex(timeout);
@@ -248,14 +250,19 @@ public abstract class LoneNode implements RaftNode {
         return CompletableFuture.failedFuture(unsupported());
     }
 
+    /** From now on, no timer or effect starts. */
+    public void pause() {
+        paused = true;
+    }
+
     @Override
     public boolean isPaused() {
-        return false;
+        return paused;
     }
 
     @Override
     public CompletableFuture<Boolean> resume(boolean force, Duration timeout) {
-        return CompletableFuture.completedFuture(false);
+        return CompletableFuture.failedFuture(unsupported());
     }
 
     @Override

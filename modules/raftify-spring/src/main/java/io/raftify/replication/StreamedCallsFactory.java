@@ -19,6 +19,7 @@ public final class StreamedCallsFactory {
                 parts.state.format(),
                 () -> parts.build().upcasters(),
                 () -> parts.historySettings().discard());
-        return new StreamedCalls(parts.catalog, parts.tasks, parts.paused, context, unary.methods(), unary.values(), typed);
+        return new StreamedCalls(
+                parts.catalog, parts.tasks, parts.paused, context, unary.methods(), unary.values(), typed);
     }
 }

@@ -1,9 +1,11 @@
 package com.example.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.Postings.Posting;
+import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.test.RaftCluster;
@@ -44,6 +46,26 @@ class JournalClusterTests {
 
         assertThat(books.postings()).containsExactly(new Posting(1, -5), new Posting(2, 5));
         assertThat(client.bean(Postings.class).lastPosition()).isEqualTo(books.position());
+    }
+
+    @Test
+    void recoveredClusterTakesAClientsTransfersOnlyOnceItIsResumed(RaftCluster cluster) {
+        var client = cluster.client(Client.class, "raftify.client.timeout=5s");
+        RaftNode survivor = cluster.node("n1").bean(RaftNode.class);
+        cluster.kill(cluster.node("n2"), cluster.node("n3"));
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> survivor.recover().join());
+        cluster.awaitLeader();
+
+        assertThatThrownBy(() -> client.bean(Ledger.class).transfer(1, 2, 7, null))
+                .isInstanceOf(ProposalRejectedException.class)
+                .hasMessageContaining("paused");
+        cluster.resumeCluster();
+        client.bean(Ledger.class).transfer(1, 2, 5, null);
+        cluster.awaitTimers();
+
+        assertThat(books.postings()).containsExactly(new Posting(1, -5), new Posting(2, 5));
     }
 
     @Test

@@ -163,7 +163,10 @@ class OperationsTests {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(assertion);
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(assertion);
     }
 
     private JsonNode get(String pod, String path) throws IOException, InterruptedException {

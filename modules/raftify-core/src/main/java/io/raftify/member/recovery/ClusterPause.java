@@ -118,7 +118,8 @@ public final class ClusterPause {
             }
             if (System.nanoTime() - deadline >= 0) {
                 throw new OutcomeUnknownException(
-                        self + " has resumed, but a majority has not stored that yet. The others follow when they reach it.");
+                        self
+                                + " has resumed, but a majority has not stored that yet. The others follow when they reach it.");
             }
             return new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS)

@@ -158,7 +158,11 @@ class StartupRestoreTests {
 
     private static StartupRestore restore(RaftNodeSettings settings, Duration timeout) {
         return new StartupRestore(
-                settings, JRaftNodeProvider.parts().stores(), GrpcMemberTransport::new, JRaftNodeProvider.parts().engines(), timeout);
+                settings,
+                JRaftNodeProvider.parts().stores(),
+                GrpcMemberTransport::new,
+                JRaftNodeProvider.parts().engines(),
+                timeout);
     }
 
     private RaftNodeSettings.Builder settings(int self, int... listed) {

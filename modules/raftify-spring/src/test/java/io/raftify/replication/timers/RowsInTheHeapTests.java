@@ -11,7 +11,6 @@ import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.NoLeaderException;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.Script;
-import io.raftify.replication.support.TimerPause;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +135,8 @@ class RowsInTheHeapTests {
     void rowsOfAnOldSnapshotRunWithTheirIdsBesideARecurringTask() {
         List<byte[]> snapshot = new ArrayList<>();
         List<String> ids = new ArrayList<>();
-        member().withPropertyValues(TimerPause.PROPERTY + "=true").run(context -> {
+        member().run(context -> {
+            context.getBean(SingleMemberNode.class).pause();
             scheduleAt(2, context);
             ids.addAll(ids(context.getBean(PendingTimers.class), "send"));
             snapshot.add(context.getBean(SingleMemberNode.class).writeSnapshot());
@@ -160,7 +160,8 @@ class RowsInTheHeapTests {
 
     @Test
     void decisionOfAnOperatorCanBeTheCommandThatMovesTheRows() {
-        member().withPropertyValues(TimerPause.PROPERTY + "=true").run(context -> {
+        member().run(context -> {
+            context.getBean(SingleMemberNode.class).pause();
             PendingTimers timers = context.getBean(PendingTimers.class);
             scheduleAt(2, context);
             List<String> ids = ids(timers, "send");

@@ -21,7 +21,6 @@ import io.raftify.replication.RetiredCommand;
 import io.raftify.replication.Script;
 import io.raftify.replication.TestStatus;
 import io.raftify.replication.admission.CommandAdmission;
-import io.raftify.replication.support.TimerPause;
 import io.raftify.testnode.SingleMemberNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -151,7 +150,8 @@ class TimersTests {
     @Tag("extended")
     @Test
     void fullTableOfLevelTwoRejectsOnlyAdditionalRows() {
-        runner.withPropertyValues(TimerPause.PROPERTY + "=true").run(context -> {
+        runner.run(context -> {
+            context.getBean(SingleMemberNode.class).pause();
             context.getBean(SingleMemberNode.class).setFormatLevel(2);
             assertThatThrownBy(() -> Script.run(
                             context,
@@ -248,10 +248,9 @@ class TimersTests {
     void versionWithoutTheHandlerParksUnlessItIsUnusedOrRetired() {
         List<byte[]> snapshots = new ArrayList<>();
         // At level 2, the rows are in the snapshot itself. A running leader would propose their move to disk.
-        ApplicationContextRunner paused = context(Script.class)
-                .withBean(Effects.class, () -> new Effects())
-                .withPropertyValues(TimerPause.PROPERTY + "=true");
+        ApplicationContextRunner paused = context(Script.class).withBean(Effects.class, () -> new Effects());
         paused.run(context -> {
+            context.getBean(SingleMemberNode.class).pause();
             context.getBean(SingleMemberNode.class).setFormatLevel(2);
             context.getBean(Script.class).add("a", null);
             snapshots.add(context.getBean(SingleMemberNode.class).writeSnapshot());

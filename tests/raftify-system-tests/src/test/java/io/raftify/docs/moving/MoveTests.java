@@ -246,7 +246,10 @@ class MoveTests {
 
     private static boolean hasTwoOtherVoters(ShopProcess member) {
         JsonNode peers = member.get("/actuator/raft", JsonNode.class).path("peers");
-        return peers.valueStream().filter(peer -> peer.path("voter").asBoolean()).count() == 2;
+        return peers.valueStream()
+                        .filter(peer -> peer.path("voter").asBoolean())
+                        .count()
+                == 2;
     }
 
     private void audit(Traffic traffic) throws Exception {
