@@ -3,6 +3,7 @@ package io.raftify.test;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.PeerAddress;
+import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.support.Waiting;
 import io.raftify.test.network.InProcessNetwork;
@@ -414,11 +415,16 @@ public final class RaftCluster {
                         .orElse(null);
     }
 
-    private boolean reachesMajority(RaftClusterNode node) {
+    /** Only the leader's voters count, because a recovered cluster has fewer voters than nodes. */
+    private boolean reachesMajority(RaftClusterNode leader) {
+        List<String> otherVoters = leader.status().peers().stream()
+                .filter(PeerStatus::voter)
+                .map(PeerStatus::nodeId)
+                .toList();
         long reached = nodes.stream()
-                .filter(other -> other == node || (other.running() && connected(node, other)))
+                .filter(other -> otherVoters.contains(other.id()) && other.running() && connected(leader, other))
                 .count();
-        return 2 * reached > nodes.size();
+        return 2 * (reached + 1) > otherVoters.size() + 1;
     }
 
     private boolean connected(RaftClusterNode one, RaftClusterNode other) {
