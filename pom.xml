@@ -48,12 +48,12 @@
   <properties>
     <!-- the version of every module; a release overrides it -->
     <revision>0.1.0-SNAPSHOT</revision>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
-    <spring-boot.version>4.1.3</spring-boot.version>
-    <!-- This is newer than the version that Boot manages, because the CLI and the sample bundle Netty. -->
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <!-- This may be newer than the version that Boot manages, because the CLI and the sample bundle Netty. -->
     <netty.version>4.2.22.Final</netty.version>
     <!-- An imported BOM gives no properties: these repeat what Boot manages, and the enforcer proves they agree. -->
     <protobuf.version>4.36.2</protobuf.version>
@@ -63,18 +63,18 @@
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.7</jctools.version>
     <microraft.version>0.9</microraft.version>
-    <shedlock.version>7.9.0</shedlock.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <asm.version>9.11.1</asm.version>
     <metrics-core.version>4.2.40</metrics-core.version>
-    <archunit.version>1.5.0</archunit.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- tests start many short JVMs, which spend more on the optimising compiler than they get back -->
     <!-- That setting shrinks the code cache to 48 MB, which the tests of one module can fill. -->
@@ -292,7 +292,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>5.1.11</version>
+          <version>5.1.14</version>
           <configuration>
             <protoc>${protoc.version}</protoc>
           </configuration>
@@ -300,7 +300,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -310,7 +310,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -323,7 +323,7 @@
                from the start. Compare them when Kotlin's version changes. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -340,7 +340,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <excludedGroups>${excluded.tests}</excludedGroups>
           </configuration>
@@ -356,7 +356,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>what-we-build-with-and-on</id>
@@ -366,11 +366,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.9.6,)</version>
-                  <message>Use ./mvnw: the protobuf plugin needs Maven 3.9.6 or later.</message>
+                  <version>[3.10,)</version>
+                  <message>The build needs Maven 3.10 or later. Use ./mvnw, which downloads it.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <bannedDependencies>
                   <message>The engine is brought by raftify-jraft alone; Hessian on a port is remote code execution, RocksDB is 87 MB nobody asked for, netty-all fights with the application's Netty, and a Bolt port must never open.</message>
@@ -417,7 +417,7 @@
         <!-- Maven would install and deploy the POMs with the unresolved property "revision", which no other project can use. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -437,7 +437,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -498,7 +498,7 @@
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <dependencies>
           <dependency>
             <groupId>com.google.errorprone</groupId>
@@ -647,7 +647,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -680,7 +680,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <!-- also gives the starter, which has no classes, the Javadoc jar that repositories require -->
@@ -787,7 +787,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
             <configuration>
               <!-- a failed build deploys nothing -->
               <deployAtEnd>true</deployAtEnd>

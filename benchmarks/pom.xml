@@ -16,9 +16,9 @@
     <maven.source.skip>true</maven.source.skip>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <aeron.version>1.49.3</aeron.version>
-    <zookeeper.version>3.9.3</zookeeper.version>
-    <snappy.version>1.1.10.5</snappy.version>
+    <aeron.version>1.51.0</aeron.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <snappy.version>1.1.10.13</snappy.version>
   </properties>
 
   <dependencies>
@@ -124,7 +124,7 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
-      <version>5.7.1</version>
+      <version>5.9.0</version>
       <exclusions>
         <exclusion>
           <groupId>org.apache.zookeeper</groupId>
@@ -204,7 +204,7 @@
       <id>kotlin-order</id>
       <properties>
         <!-- The version that Spring Boot manages; an imported BOM does not manage plugins. -->
-        <kotlin.version>2.3.21</kotlin.version>
+        <kotlin.version>2.4.21</kotlin.version>
         <!-- The daemon would outlive the build. -->
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
       </properties>
@@ -234,7 +234,7 @@
                     <sourceDir>src/main/java/io/raftify/benchmarks/shop/app/Order.java</sourceDir>
                   </sourceDirs>
                   <output>${project.build.directory}/kotlin/classes</output>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>${maven.compiler.release}</jvmTarget>
                   <javaParameters>true</javaParameters>
                 </configuration>
               </execution>

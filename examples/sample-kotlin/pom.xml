@@ -13,7 +13,7 @@
 
   <properties>
     <!-- The version that Spring Boot manages; an imported BOM does not manage plugins. -->
-    <kotlin.version>2.3.21</kotlin.version>
+    <kotlin.version>2.4.21</kotlin.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -78,7 +78,7 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>${maven.compiler.release}</jvmTarget>
           <javaParameters>true</javaParameters>
           <args>
             <arg>-Xjsr305=strict</arg>

@@ -20,20 +20,6 @@
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
     </dependency>
-    <!--
-      Direct, so that applications get one version of ASM, not the older one of lmdbjava's jnr-ffi. jnr-ffi 2.3.7 would do that too,
-      but from JDK 23 its jffi makes every memory access a JNI call.
-    -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-util</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

@@ -23,7 +23,7 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>11.1.1</version>
+      <version>11.14.0</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

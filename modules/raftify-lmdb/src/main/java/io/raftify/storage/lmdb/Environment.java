@@ -70,9 +70,11 @@ final class Environment implements AutoCloseable {
         this.platform = platform;
         try {
             // The byte array proxy is the only one that needs no JVM flags.
-            this.env = Env.create(ByteArrayProxy.PROXY_BA)
-                    .setMapSize(Math.max(1, mapSize / MIB) * MIB)
-                    .open(file.toFile(), OWNER_ONLY, FLAGS.toArray(EnvFlags[]::new));
+            this.env = Env.builder(ByteArrayProxy.PROXY_BA)
+                    .mapSize(Math.max(1, mapSize / MIB) * MIB)
+                    .filePermissions(OWNER_ONLY)
+                    .flags(FLAGS.toArray(EnvFlags[]::new))
+                    .open(file);
         } catch (LmdbNativeException e) {
             if (platform.isOutOfMemory(e)) {
                 throw Platform.outOfAddressSpace(file, mapSize, SMALLER_MAP, e);
@@ -80,7 +82,7 @@ final class Environment implements AutoCloseable {
             throw new IOException(e.getMessage(), e);
         }
         try {
-            this.database = env.openDbi((byte[]) null);
+            this.database = env.dbiBuilder().unnamed().defaultComparator().open();
             measure();
         } catch (RuntimeException e) {
             env.close();

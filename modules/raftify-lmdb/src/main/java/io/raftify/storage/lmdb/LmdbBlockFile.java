@@ -5,6 +5,8 @@ import io.raftify.storage.DamagedException;
 import io.raftify.storage.table.BlockFile;
 import io.raftify.storage.table.DamagedTablesException;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import jnr.ffi.Pointer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -77,9 +78,11 @@ final class LmdbBlockFile implements BlockFile {
         Env<NativeBytes> env = null;
         try {
             NativeLibrary.load();
-            env = Env.create(NativeBytes.PROXY)
-                    .setMapSize(mapSize)
-                    .open(file.toFile(), OWNER_ONLY, flags.toArray(EnvFlags[]::new));
+            env = Env.builder(NativeBytes.PROXY)
+                    .mapSize(mapSize)
+                    .filePermissions(OWNER_ONLY)
+                    .flags(flags.toArray(EnvFlags[]::new))
+                    .open(file);
             return new LmdbBlockFile(file, env, synced, platform);
         } catch (LmdbException | NodeStartException failed) {
             if (env != null) {
@@ -96,7 +99,7 @@ final class LmdbBlockFile implements BlockFile {
         this.synced = synced;
         this.platform = platform;
         this.env = env;
-        this.database = env.openDbi((byte[]) null);
+        this.database = env.dbiBuilder().unnamed().defaultComparator().open();
         this.pageSize = env.stat().pageSize;
         for (int i = 0; i < READERS; i++) {
             readers.add(new Reader());
@@ -176,14 +179,15 @@ final class LmdbBlockFile implements BlockFile {
     /** LMDB trusts a value's length when it is read, and its page header when it is freed. */
     private NativeBytes checked(NativeBytes block) throws DamagedTablesException {
         long page = block.address() - Page.HEADER_BYTES;
-        Pointer header = block.pageHeader();
-        long map = page - header.getLong(0) * pageSize;
+        MemorySegment header = block.pageHeader();
+        long map = page - header.get(ValueLayout.JAVA_LONG_UNALIGNED, 0) * pageSize;
         if (mapAddress == 0) {
             mapAddress = map;
         }
         if (map != mapAddress
-                || header.getShort(Page.FLAGS_AT) != Page.OVERFLOW
-                || header.getInt(DataFile.OVERFLOW_COUNT_AT) != Page.overflowPages(block.size(), pageSize)) {
+                || header.get(ValueLayout.JAVA_SHORT_UNALIGNED, Page.FLAGS_AT) != Page.OVERFLOW
+                || header.get(ValueLayout.JAVA_INT_UNALIGNED, DataFile.OVERFLOW_COUNT_AT)
+                        != Page.overflowPages(block.size(), pageSize)) {
             throw new DamagedTablesException(file, "an LMDB page has an invalid header");
         }
         return block;

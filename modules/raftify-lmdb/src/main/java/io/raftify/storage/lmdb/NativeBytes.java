@@ -1,12 +1,15 @@
 package io.raftify.storage.lmdb;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import jnr.ffi.Pointer;
-import jnr.ffi.provider.MemoryManager;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.BufferProxy;
+import org.lmdbjava.DbiFlagSet;
 
 /**
  * A range of native memory: a reusable argument, or a result that points into the map. lmdbjava's byte array proxy allocates native
@@ -16,20 +19,24 @@ final class NativeBytes {
 
     static final BufferProxy<NativeBytes> PROXY = new Adapter();
 
-    private static final MemoryManager MEMORY =
-            jnr.ffi.Runtime.getSystemRuntime().getMemoryManager();
+    /**
+     * All native memory. The pointers of jnr-ffi would make each access a JNI call, in which a truncated file crashes the JVM instead of
+     * throwing.
+     */
+    @SuppressWarnings("restricted") // LMDB itself needs native access.
+    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
     /** Freed by the garbage collector. */
-    private @Nullable Pointer owned;
+    private @Nullable MemorySegment owned;
 
     private long address;
     private long size;
 
     NativeBytes set(byte[] bytes) {
-        if (owned == null || owned.size() < bytes.length) {
-            owned = MEMORY.allocateDirect(Math.max(bytes.length, 4_096));
+        if (owned == null || owned.byteSize() < bytes.length) {
+            owned = Arena.ofAuto().allocate(Math.max(bytes.length, 4_096));
         }
-        owned.put(0, bytes, 0, bytes.length);
+        MemorySegment.copy(bytes, 0, owned, ValueLayout.JAVA_BYTE, 0, bytes.length);
         address = owned.address();
         size = bytes.length;
         return this;
@@ -44,13 +51,13 @@ final class NativeBytes {
     }
 
     /** The header of the overflow page on which this value starts. */
-    Pointer pageHeader() {
-        return MEMORY.newPointer(address - Page.HEADER_BYTES);
+    MemorySegment pageHeader() {
+        return MEMORY.asSlice(address - Page.HEADER_BYTES, Page.HEADER_BYTES);
     }
 
     byte[] toArray() {
         byte[] bytes = new byte[Math.toIntExact(size)];
-        MEMORY.newPointer(address).get(0, bytes, 0, bytes.length);
+        MemorySegment.copy(MEMORY, ValueLayout.JAVA_BYTE, address, bytes, 0, bytes.length);
         return bytes;
     }
 
@@ -59,7 +66,7 @@ final class NativeBytes {
         if (size > buffer.length) {
             return ByteBuffer.wrap(toArray());
         }
-        MEMORY.newPointer(address).get(0, buffer, 0, (int) size);
+        MemorySegment.copy(MEMORY, ValueLayout.JAVA_BYTE, address, buffer, 0, (int) size);
         return ByteBuffer.wrap(buffer, 0, (int) size);
     }
 
@@ -79,20 +86,26 @@ final class NativeBytes {
         }
 
         @Override
-        protected Comparator<NativeBytes> getSignedComparator() {
-            return Comparator.comparing(NativeBytes::toArray, Arrays::compare);
-        }
-
-        @Override
-        protected Comparator<NativeBytes> getUnsignedComparator() {
+        public Comparator<NativeBytes> getComparator(DbiFlagSet flags) {
             return Comparator.comparing(NativeBytes::toArray, Arrays::compareUnsigned);
         }
 
         @Override
+        protected boolean containsPrefix(NativeBytes bytes, NativeBytes prefix) {
+            throw new UnsupportedOperationException("Scans by prefix are not used");
+        }
+
+        @Override
+        protected NativeBytes prefixSuccessor(NativeBytes prefix) {
+            throw new UnsupportedOperationException("Scans by prefix are not used");
+        }
+
+        /** Returns nothing to keep alive, because the argument outlives the call and holds its own memory. */
+        @Override
         protected @Nullable Pointer in(NativeBytes argument, Pointer struct) {
-            struct.putLong(STRUCT_FIELD_OFFSET_SIZE, argument.size);
-            struct.putAddress(STRUCT_FIELD_OFFSET_DATA, argument.address);
-            return argument.owned;
+            MEMORY.set(ValueLayout.JAVA_LONG_UNALIGNED, struct.address() + STRUCT_FIELD_OFFSET_SIZE, argument.size);
+            MEMORY.set(ValueLayout.JAVA_LONG_UNALIGNED, struct.address() + STRUCT_FIELD_OFFSET_DATA, argument.address);
+            return null;
         }
 
         @Override
@@ -102,8 +115,8 @@ final class NativeBytes {
 
         @Override
         protected NativeBytes out(NativeBytes result, Pointer struct) {
-            result.size = struct.getLong(STRUCT_FIELD_OFFSET_SIZE);
-            result.address = struct.getAddress(STRUCT_FIELD_OFFSET_DATA);
+            result.size = MEMORY.get(ValueLayout.JAVA_LONG_UNALIGNED, struct.address() + STRUCT_FIELD_OFFSET_SIZE);
+            result.address = MEMORY.get(ValueLayout.JAVA_LONG_UNALIGNED, struct.address() + STRUCT_FIELD_OFFSET_DATA);
             return result;
         }
     }

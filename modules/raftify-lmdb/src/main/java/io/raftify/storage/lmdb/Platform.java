@@ -36,7 +36,7 @@ class Platform {
     }
 
     final boolean isDiskFull(Throwable failure, Path file) {
-        return failure instanceof LmdbNativeException lmdb && isDiskFull(lmdb.getResultCode(), file);
+        return failure instanceof LmdbNativeException lmdb && isDiskFull(lmdb.resultCode(), file);
     }
 
     final boolean isDiskFull(int code, Path file) {
@@ -51,7 +51,7 @@ class Platform {
 
     final boolean isOutOfMemory(Throwable failure) {
         return failure instanceof LmdbNativeException lmdb
-                && (lmdb.getResultCode() == ENOMEM || (windows && lmdb.getResultCode() == ERROR_NOT_ENOUGH_MEMORY));
+                && (lmdb.resultCode() == ENOMEM || (windows && lmdb.resultCode() == ERROR_NOT_ENOUGH_MEMORY));
     }
 
     /** @param alternative another remedy, as a clause that starts with a space; may be empty */
