@@ -18,10 +18,6 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -30,7 +26,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - if: github.event_name != 'schedule'
         run: .ci/run
@@ -45,7 +41,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-output-jdk-${{ matrix.java }}
+          name: test-output-jdk-25
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
@@ -60,7 +56,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -Papi -pl :raftify-compatibility -am -Dmaven.test.skip package
       - run: |
@@ -82,7 +78,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # The day of the week selects the share, so each mutation runs once a week.
       - run: tests/mutations/run --share "$(date -u +%u)/7"
@@ -100,7 +96,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B -Pnewest-jackson -pl :raftify-compatibility -am package -Dtest="$JACKSON_TESTS"
 
@@ -114,7 +110,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # The annotations have their own version, which Jackson's BOM names.
       - shell: bash
@@ -141,7 +137,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -B --fail-at-end -Pci verify
         shell: bash

@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/run
 
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: .ci/release "${TAG#v}"
         env:
           RAFTIFY_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}

@@ -29,7 +29,6 @@ jobs:
       fail-fast: false
       matrix:
         suite: ${{ fromJSON(needs.suite-names.outputs.names) }}
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -38,7 +37,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
       # The class paths of a built release point into the Maven repository, so both must come from one cache entry.
       - id: cache
         uses: actions/cache/restore@v5
@@ -46,8 +45,8 @@ jobs:
           path: |
             ~/.m2
             ~/.cache/raftify-releases
-          key: suites-jdk-${{ matrix.java }}-${{ hashFiles('**/pom.xml', '**/Release.java', '**/ReleaseBuild.java') }}
-          restore-keys: suites-jdk-${{ matrix.java }}-${{ hashFiles('**/pom.xml', '**/Release.java', '**/ReleaseBuild.java') }}-
+          key: suites-${{ hashFiles('**/pom.xml', '**/Release.java', '**/ReleaseBuild.java') }}
+          restore-keys: suites-${{ hashFiles('**/pom.xml', '**/Release.java', '**/ReleaseBuild.java') }}-
       - name: Let root use the cached directories
         run: |
           for directory in .m2 .cache/raftify-releases; do
@@ -85,7 +84,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: suite-${{ matrix.suite }}-jdk-${{ matrix.java }}
+          name: suite-${{ matrix.suite }}
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/

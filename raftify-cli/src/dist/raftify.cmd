@@ -12,7 +12,7 @@ set "JAVA_EXE=%JAVA_HOME:"=%\bin\java.exe"
 if exist "%JAVA_EXE%" goto run
 
 :missing
-echo Cannot start raftify: "%JAVA_EXE%" was not found. Set JAVA_HOME to an installation of Java 17 or later. 1>&2
+echo Cannot start raftify: "%JAVA_EXE%" was not found. Set JAVA_HOME to an installation of Java 25 or later. 1>&2
 exit /b 1
 
 :run

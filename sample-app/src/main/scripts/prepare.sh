@@ -13,10 +13,10 @@ fail() {
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     java="$JAVA_HOME/bin/java"
-    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it. Let it point to a JDK 17 or later."
+    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it. Let it point to a JDK 25 or later."
     [ -x "$JAVA_HOME/bin/javac" ] || fail "JAVA_HOME is $JAVA_HOME, but there is no bin/javac in it: that is no JDK."
   else
-    java="$(command -v java)" || fail "There is no java on the PATH. Install a JDK 17 or later, or set JAVA_HOME."
+    java="$(command -v java)" || fail "There is no java on the PATH. Install a JDK 25 or later, or set JAVA_HOME."
     command -v javac >/dev/null || fail "There is a java on the PATH, but no javac: install a JDK, not a JRE."
   fi
   local version

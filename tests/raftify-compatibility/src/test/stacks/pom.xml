@@ -4,13 +4,16 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
   <artifactId>stacks</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <!-- The module "pinned" is a template, which the tests fill in and build by itself. -->
   <modules>
     <module>google-cloud</module>

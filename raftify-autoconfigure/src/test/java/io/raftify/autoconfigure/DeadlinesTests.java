@@ -131,12 +131,9 @@ class DeadlinesTests {
         return libraryThreads().size();
     }
 
-    /** Before Java 19, the pool for futures keeps its idle workers for a day. All applications of the JVM share it. */
     private static Set<Thread> libraryThreads() {
-        boolean poolKeepsWorkers = Runtime.version().feature() < 19;
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("raftify-"))
-                .filter(thread -> !(poolKeepsWorkers && thread.getName().startsWith("raftify-future-")))
                 .collect(Collectors.toSet());
     }
 

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OtherBuildsTests {
 
-    private static final int JAVA = Runtime.version().feature();
     private static final String APPLICATION = CountingApplication.class.getName();
     private static final String AOT = "-Dspring.aot.enabled=true";
 
@@ -99,13 +98,13 @@ class OtherBuildsTests {
         Path cache = directory.resolve("cache");
         Path loaded = directory.resolve("loaded.txt");
         String jars = jars();
-        java(jars, run((JAVA >= 25 ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + cache, APPLICATION));
+        java(jars, run("-XX:AOTCacheOutput=" + cache, APPLICATION));
         assertThat(cache).exists();
 
         String said = java(
                 jars,
                 run(
-                        (JAVA >= 25 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + cache,
+                        "-XX:AOTCache=" + cache,
                         "-Xlog:class+load:file=" + loaded,
                         APPLICATION));
 
@@ -115,8 +114,6 @@ class OtherBuildsTests {
 
     @Test
     void onVirtualThreads() throws Exception {
-        assumeTrue(JAVA >= 21, "virtual threads came with Java 21");
-
         String said = java(classPath(), run("-Dspring.threads.virtual.enabled=true", APPLICATION));
 
         assertThat(said).contains("counted 100 on a VirtualThread");
@@ -169,7 +166,7 @@ class OtherBuildsTests {
                         // as with Boot's plugins
                         "-java-parameters",
                         "-jvm-target",
-                        "17",
+                        "25",
                         "-cp",
                         classPath(COMPILERS.resolve("kotlin-stdlib.jar").toString()),
                         "-d",
@@ -331,10 +328,7 @@ class OtherBuildsTests {
     }
 
     private void javac(Path classes, String classPath, Path sources) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("-parameters", "-d", classes.toString(), "-cp", classPath));
-        if (JAVA >= 21) {
-            arguments.add("-proc:full");
-        }
+        List<String> arguments = new ArrayList<>(List.of("-parameters", "-proc:full", "-d", classes.toString(), "-cp", classPath));
         try (Stream<Path> files = Files.walk(sources)) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
         }

@@ -29,7 +29,7 @@ public enum Contender {
             "the caller is in the member's JVM; a call keeps its thread"),
     BEAN_VIRTUAL(
             "raftify, annotated bean, virtual threads",
-            "as the annotated bean; each caller is a virtual thread, which needs Java 21",
+            "as the annotated bean; each caller is a virtual thread",
             "synced",
             "the caller is in the member's JVM; a call keeps its thread"),
     NODE("raftify, RaftNode", "RaftNode.propose and readIndex", "synced", "the caller is in the member's JVM"),

@@ -8,7 +8,7 @@ import javax.management.ObjectName;
 /** The bytes that a process has allocated on its heap, and its CPU time in microseconds. */
 public record Work(double bytes, double micros) implements Serializable {
 
-    /** Includes the threads that have ended. JDK 17 has that attribute from update 9 on, but not in its API. */
+    /** Includes the threads that have ended. */
     public static Work ofThisProcess() throws JMException {
         long bytes = (Long) ManagementFactory.getPlatformMBeanServer()
                 .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");

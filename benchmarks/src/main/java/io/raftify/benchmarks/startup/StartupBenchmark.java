@@ -27,13 +27,12 @@ public final class StartupBenchmark {
               --callers N   concurrent callers, on all members together (64)
               --jvm OPTION  for the members, after -Xmx1g and -XX:TieredStopAtLevel=1; repeatable, and -D sets a property
               --work DIR    parent of the run's directory (benchmarks/target/startup)
-            It needs Java 25 or later. JAVA_HOME chooses the JDK.
+            JAVA_HOME chooses the JDK.
             """;
 
     private static final String DEFAULTS =
             "--rounds 3 --jvm -Xmx1g --jvm -XX:TieredStopAtLevel=1 --work benchmarks/target/startup";
 
-    private static final int FIRST_JAVA_WITH_CACHE_OUTPUT = 25;
 
     /** One kind of cache, with the figures of each round. */
     private record Variant(Side calls, List<Double> secondsUntilServing) {}
@@ -41,7 +40,7 @@ public final class StartupBenchmark {
     private StartupBenchmark() {}
 
     public static void main(String[] arguments) throws Exception {
-        if (List.of(arguments).contains("--help") || Runtime.version().feature() < FIRST_JAVA_WITH_CACHE_OUTPUT) {
+        if (List.of(arguments).contains("--help")) {
             System.out.print(USAGE);
             return;
         }

@@ -106,7 +106,7 @@ final class Project {
     }
 
     private void compile(Path directory, String prefix, Path classes) {
-        List<String> arguments = new ArrayList<>(List.of("--release", "17", "-parameters", "-g", "-proc:none"));
+        List<String> arguments = new ArrayList<>(List.of("--release", "25", "-parameters", "-g", "-proc:none"));
         arguments.addAll(List.of("-cp", libraries(), "-d", classes.toString()));
         files.keySet().stream()
                 .filter(path -> path.startsWith(prefix) && path.endsWith(".java"))

@@ -107,7 +107,6 @@ class LeaseLossTests {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void lockOfAnEndedVirtualThreadIsReleased() throws Exception {
         lockAndEnd(new VirtualThreadTaskExecutor(), name);
 

@@ -88,7 +88,7 @@ class JavaApiTests {
                                 null,
                                 "-proc:none",
                                 "--release",
-                                "17",
+                                "25",
                                 "-cp",
                                 directory.toString(),
                                 source.toString()))

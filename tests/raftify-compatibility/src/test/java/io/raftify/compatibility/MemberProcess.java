@@ -73,7 +73,7 @@ final class MemberProcess {
                 Jvm.command(withoutMockito(classPath), List.of("-Xmx" + heap), LedgerApplication.class, arguments));
     }
 
-    /** Mockito's agent slows down every start, and can crash a JVM of Java 17 that maps an archive of classes. */
+    /** Mockito's agent slows down every start. */
     private static List<Path> withoutMockito(List<Path> classPath) {
         return classPath.stream()
                 .filter(entry -> !entry.getFileName().toString().startsWith("mockito"))

@@ -46,7 +46,7 @@ class TestSelectionTests {
                                 null,
                                 "-proc:none",
                                 "--release",
-                                "17",
+                                "25",
                                 "-d",
                                 work.toString(),
                                 "-cp",

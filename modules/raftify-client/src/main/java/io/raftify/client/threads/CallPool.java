@@ -20,12 +20,7 @@ public final class CallPool implements Executor {
     private static final int DEFAULT_SPARES = 256;
     private static final int MAX_SPARES = Short.MAX_VALUE;
 
-    /**
-     * Before Java 19, a full pool corrupts a counter of 16 bits each time it retires an idle worker. After 32,768 times, it starts no worker
-     * again (JDK-8351933, fixed in 17.0.17). With a day, that takes 89 years.
-     */
-    private static final Duration IDLE_TIME =
-            Runtime.version().feature() < 19 ? Duration.ofDays(1) : Duration.ofSeconds(10);
+    private static final Duration IDLE_TIME = Duration.ofSeconds(10);
 
     /** Completes the application's futures. Their stages may block, so raftify's own work must not wait for this pool. */
     public static final Executor FUTURES = new CallPool("raftify-future-");

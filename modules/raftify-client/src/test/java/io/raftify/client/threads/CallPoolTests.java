@@ -20,23 +20,17 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CallPoolTests {
 
-    private static final Duration PAUSE = Duration.ofSeconds(15);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Executor pool = new CallPool("test-");
 
-    /** Before Java 19, a pool that has retired 32,768 workers can stop for good (JDK-8351933). */
     @Test
-    void anIdleWorkerEndsOnlyWhereThatIsSafe() throws Exception {
+    void anIdleWorkerEndsAndIsReplaced() throws Exception {
         Thread worker = worker();
 
-        if (Runtime.version().feature() < 19) {
-            worker.join(PAUSE.toMillis());
-            assertThat(worker()).isSameAs(worker);
-        } else {
-            await().atMost(PATIENCE).until(() -> !worker.isAlive());
-            assertThat(worker()).isNotSameAs(worker);
-        }
+        await().atMost(PATIENCE).until(() -> !worker.isAlive());
+
+        assertThat(worker()).isNotSameAs(worker);
     }
 
     @Test

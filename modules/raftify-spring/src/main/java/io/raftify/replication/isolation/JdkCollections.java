@@ -16,6 +16,9 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -119,8 +122,11 @@ final class JdkCollections {
         } else if (original instanceof SortedSet<?>) {
             return Collections.unmodifiableNavigableSet((NavigableSet<?>) copy);
         } else if (original.getClass().getName().contains("Sequenced")) {
-            // Java 17 has no wrapper for these interfaces.
-            return copy;
+            return switch (copy) {
+                case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);
+                case SequencedSet<?> set -> Collections.unmodifiableSequencedSet(set);
+                default -> Collections.unmodifiableSequencedCollection((SequencedCollection<?>) copy);
+            };
         } else if (copy instanceof Map<?, ?> map) {
             return Collections.unmodifiableMap(map);
         } else if (copy instanceof Set<?> set) {

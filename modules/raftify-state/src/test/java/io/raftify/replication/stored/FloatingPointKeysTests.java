@@ -21,12 +21,12 @@ class FloatingPointKeysTests {
     record Prices(Map<String, Double> byName, double total) {}
 
     @Test
-    void theLayoutFollowsHowThisJavaVersionPrintsKeys() {
+    void theLayoutSaysThatKeysHaveTheShortestDigits() {
         byte[] row = CanonicalForm.writer(new CborFormat(), forClass(Curve.class))
                 .writeValueAsBytes(new Curve(Map.of(Double.parseDouble("2e23"), "")));
-        boolean asOnJava17 = new String(row, StandardCharsets.ISO_8859_1).contains("1.9999999999999998E23");
 
-        assertThat(CanonicalForm.variant(forClass(Chart.class)).isEmpty()).isEqualTo(asOnJava17);
+        assertThat(new String(row, StandardCharsets.ISO_8859_1)).contains("2.0E23");
+        assertThat(CanonicalForm.variant(forClass(Chart.class))).isEqualTo(" with shortest digits");
         assertThat(CanonicalForm.hasFloatingPointKeys(forClass(Chart.class))).isTrue();
         assertThat(CanonicalForm.hasFloatingPointKeys(forClass(Prices.class))).isFalse();
     }

@@ -90,10 +90,9 @@ public final class Locales {
     }
 
     /** Language, country and variant, as Jackson reads any text that is no language tag. */
-    @SuppressWarnings("deprecation") // Locale.of needs Java 19.
     private static Locale split(String text) {
         String[] parts = text.split("_", 3);
-        return new Locale(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
+        return Locale.of(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
     }
 
     private static final class ValueWriters extends ValueSerializerModifier {
