@@ -101,6 +101,9 @@
     <error-prone.arg>-Xlint:-options</error-prone.arg>
     <!-- what one module may depend on though all others must not -->
     <allowed.here>none</allowed.here>
+    <!-- so that -DskipTests also skips the integration tests -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- so that -Dtest names a test of any module, without further flags -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
@@ -327,6 +330,7 @@
           <configuration>
             <argLine>@{argLine} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <stackTraceMaxFrames>0</stackTraceMaxFrames>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <failIfNoTests>false</failIfNoTests>
             <excludedGroups>${excluded.tests}</excludedGroups>
