@@ -14,6 +14,7 @@
   <properties>
     <!-- Later releases of ShedLock and Bucket4j do not publish their test kits. -->
     <shedlock-kit.version>6.6.1</shedlock-kit.version>
+    <bucket4j-kit.version>8.19.0</bucket4j-kit.version>
   </properties>
 
   <dependencies>
@@ -100,7 +101,7 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
-      <version>${bucket4j.version}</version>
+      <version>${bucket4j-kit.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
