@@ -330,7 +330,6 @@
           <configuration>
             <argLine>@{argLine} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <stackTraceMaxFrames>0</stackTraceMaxFrames>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <failIfNoTests>false</failIfNoTests>
             <excludedGroups>${excluded.tests}</excludedGroups>

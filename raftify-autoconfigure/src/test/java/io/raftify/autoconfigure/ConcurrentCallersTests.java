@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Import;
 
 /**
  * 64 threads that call the bean at once, on the leader and on a follower: none gets an error, and every call is there
- * once. Two seconds each by default; {@code -Draftify.load.seconds=30} for figures worth quoting, which are in this
+ * once. Two seconds each by default; {@code -Draftify.test.load-seconds=30} for figures worth quoting, which are in this
  * test's output.
  */
 @Tag("slow")
@@ -35,7 +35,7 @@ class ConcurrentCallersTests {
 
     private static final Logger log = LoggerFactory.getLogger(ConcurrentCallersTests.class);
     private static final int CALLERS = 64;
-    private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("raftify.load.seconds", 2));
+    private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("raftify.test.load-seconds", 2));
 
     @TempDir
     Path directory;

@@ -32,12 +32,12 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * Applications are restarted one after the other while all of them are called, as a rolling update does: whoever is about to
- * stop gets no more calls, and finishes those that it has. {@code -Draftify.rounds=3} plays more rounds.
+ * stop gets no more calls, and finishes those that it has. {@code -Draftify.test.round-count=3} plays more rounds.
  */
 @Tag("slow")
 class RollingRestartTests {
 
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", 1);
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", 1);
     private static final int CALLERS_OF_EACH = 2;
 
     @TempDir

@@ -38,7 +38,7 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares a stored map, its index and snapshots of both with a {@code TreeMap}, on three members that crash, lose their disks and
- * compact. {@code -Draftify.rounds} makes the series longer.
+ * compact. {@code -Draftify.test.round-count} makes the series longer.
  */
 @NullMarked
 class StoredMapModelTests {
@@ -152,7 +152,7 @@ class StoredMapModelTests {
         Random random = new Random(seed);
         try (Members members = new Members(3, directory, App.class, "raftify.snapshot.bytes=256KB")) {
             members.start();
-            for (int round = 0; round < Integer.getInteger("raftify.rounds", 12); round++) {
+            for (int round = 0; round < Integer.getInteger("raftify.test.round-count", 12); round++) {
                 String victim = anyOf(members, random);
                 startReport(members, anyOf(members, random));
                 change(members, random);

@@ -328,7 +328,7 @@ class DumpTests {
         byte[] intact = Files.readAllBytes(state);
         Set<String> heap = lines(work).stream().filter(DumpTests::isOfTheHeap).collect(Collectors.toSet());
 
-        for (int round = Integer.getInteger("raftify.rounds", 60); round > 0; round--) {
+        for (int round = Integer.getInteger("raftify.test.round-count", 60); round > 0; round--) {
             byte[] garbled = intact.clone();
             for (int left = 1 + random.nextInt(3); left > 0; left--) {
                 int distance = random.nextInt(random.nextInt(4) == 0 ? intact.length : 2_500);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects faults into a lock's holder while callers on all members contend. Set {@code raftify.rounds} for more.
+ * Injects faults into a lock's holder while callers on all members contend. Set {@code raftify.test.round-count} for more.
  *
  * <p>Each round kills, pauses or partitions one of three members in one JVM, or sets its clock an hour off. Each holder of a lock must get
  * a higher fencing token than the last, and a resource that checks tokens must reject a former holder.
@@ -114,7 +114,7 @@ class LockFaultTests {
                 callers.add(threads.submit(() -> contend(node.id())));
             }
             List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-            for (int round = 0; round < Integer.getInteger("raftify.rounds", faults.size()); round++) {
+            for (int round = 0; round < Integer.getInteger("raftify.test.round-count", faults.size()); round++) {
                 if (round % faults.size() == 0) {
                     Collections.shuffle(faults, random);
                 }

@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
  * the declared types; must take memory in proportion to its size; and must not name a class that is then loaded. Valid
  * inputs are understood before all others and after them.
  *
- * <p>{@code -Draftify.fuzz.inputs} says how many inputs (each target takes its share of them), {@code
+ * <p>{@code -Draftify.test.fuzz-inputs} says how many inputs (each target takes its share of them), {@code
  * -Draftify.test.seed} which ones. An input depends on the seed and its number alone.
  */
 public final class Fuzz {
@@ -83,7 +83,7 @@ public final class Fuzz {
 
     /** @param usual where the number is not given */
     public static int inputs(int usual) {
-        return Integer.getInteger("raftify.fuzz.inputs", usual);
+        return Integer.getInteger("raftify.test.fuzz-inputs", usual);
     }
 
     /** One input, for who feeds something that is no parser on this thread. */

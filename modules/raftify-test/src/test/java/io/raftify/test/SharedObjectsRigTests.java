@@ -40,7 +40,7 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * Orders and customers that know each other, changed through all members while these are cut off, paused, killed and restarted
- * from snapshots. {@code -Draftify.rounds=100} plays so many rounds, {@code -Draftify.test.seed} one again.
+ * from snapshots. {@code -Draftify.test.round-count=100} plays so many rounds, {@code -Draftify.test.seed} one again.
  */
 @Tag("slow")
 @RaftClusterTest(
@@ -60,7 +60,7 @@ class SharedObjectsRigTests {
     @Test
     void everyMemberHasEveryObjectOnceAndEveryChangeOnce(RaftCluster cluster) throws Exception {
         long seed = Long.getLong("raftify.test.seed", 1);
-        int rounds = Integer.getInteger("raftify.rounds", 5);
+        int rounds = Integer.getInteger("raftify.test.round-count", 5);
         Random random = new Random(seed);
         for (int round = 1; round <= rounds; round++) {
             String fault = play(cluster, random);

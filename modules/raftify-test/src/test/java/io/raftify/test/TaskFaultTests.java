@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Import;
  * Effects and recurring tasks on three members: non-overlap, order, recurrence and dead letters.
  *
  * <p>Some of the effects and timers throw. Each round blocks one effect while it is running, and then injects a fault, such as a kill of
- * the leader. For a longer series, pass {@code -Draftify.rounds=100 -Draftify.test.seed=7}.
+ * the leader. For a longer series, pass {@code -Draftify.test.round-count=100 -Draftify.test.seed=7}.
  */
 @NullMarked
 @RaftClusterTest(

@@ -71,11 +71,11 @@ final class TaskRounds implements AutoCloseable {
         var unused = background.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
     }
 
-    /** Injects every fault once, in a random order, and then random ones up to {@code raftify.rounds}. */
+    /** Injects every fault once, in a random order, and then random ones up to {@code raftify.test.round-count}. */
     void runEveryFault() throws IOException {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         Collections.shuffle(faults, random);
-        for (int round = 0; round < Integer.getInteger("raftify.rounds", faults.size()); round++) {
+        for (int round = 0; round < Integer.getInteger("raftify.test.round-count", faults.size()); round++) {
             run(faults.get(round < faults.size() ? round : random.nextInt(faults.size())));
         }
     }

@@ -31,7 +31,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
 /**
- * Timers, effects and events on three members. Set {@code raftify.rounds} for a longer random series.
+ * Timers, effects and events on three members. Set {@code raftify.test.round-count} for a longer random series.
  *
  * <p>Each round kills, pauses or partitions one member, or sets its clock an hour off. Every timer must fire once, and every effect must
  * run at least once.
@@ -166,7 +166,7 @@ class TimerFaultTests {
         System.out.println("raftify.test.seed=" + seed);
         Random random = new Random(seed);
         Fault[] faults = Fault.values();
-        for (int round = 0; round < Integer.getInteger("raftify.rounds", 2 * faults.length); round++) {
+        for (int round = 0; round < Integer.getInteger("raftify.test.round-count", 2 * faults.length); round++) {
             Fault fault = faults[round < faults.length ? round : random.nextInt(faults.length)];
             System.out.println("TimerFaultTests: round " + round + ", " + fault);
             round(cluster, "round " + round, fault, random);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LegacyFuzzTests {
 
-    private static final int ROUNDS = Integer.getInteger("raftify.fuzz.inputs", 1_000);
+    private static final int ROUNDS = Integer.getInteger("raftify.test.fuzz-inputs", 1_000);
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
     private static final int PAGE_BYTES = 4_096;
 

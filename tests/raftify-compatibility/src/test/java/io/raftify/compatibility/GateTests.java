@@ -58,7 +58,7 @@ class GateTests {
     void limitsReachOnlyThePartsThatTheyAreMeantFor() throws Exception {
         gate().successfully();
 
-        assertThat(partsWith("raftify.rounds")).containsExactly("switches", "restarts", "busy");
+        assertThat(partsWith("raftify.test.round-count")).containsExactly("switches", "restarts", "busy");
     }
 
     @Test
@@ -102,7 +102,7 @@ class GateTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"overload", "-Draftify.release.only=latest", "-Draftify.rounds=1", "-Draftify.test.seed=x"})
+    @ValueSource(strings = {"overload", "-Draftify.test.release.only=latest", "-Draftify.test.round-count=1", "-Draftify.test.seed=x"})
     void wrongArgumentIsRefusedBeforeAnyPartRuns(String argument) throws Exception {
         assertThat(gate("formats", argument).code()).isEqualTo(2);
         assertThat(project.resolve("calls.txt")).doesNotExist();

@@ -139,7 +139,7 @@ class JacksonVersionsTests {
         classPath.addAll(libraries);
         List<String> arguments = new ArrayList<>(List.of(results.toString(), "!slow"));
         arguments.addAll(selection.classes());
-        List<String> options = List.of("-ea", "-Xmx1g", "-Draftify.release.only=latest");
+        List<String> options = List.of("-ea", "-Xmx1g", "-Draftify.test.release.only=latest");
         ProcessBuilder tests = Jvm.command(classPath, options, TestLauncher.class, arguments);
 
         assertThat(Jvm.succeeds(tests.directory(selection.directory().toFile()), log))

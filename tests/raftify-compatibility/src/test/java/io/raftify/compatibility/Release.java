@@ -39,9 +39,9 @@ record Release(String name, String revision, int formatLevel) {
                 PREVIEW_11);
     }
 
-    /** The releases whose stored data is tested: all, unless {@code -Draftify.release.only} names one or is {@code latest}. */
+    /** The releases whose stored data is tested: all, unless {@code -Draftify.test.release.only} names one or is {@code latest}. */
     static Stream<Release> tested() {
-        String only = System.getProperty("raftify.release.only");
+        String only = System.getProperty("raftify.test.release.only");
         if ("latest".equals(only)) {
             return Stream.of(latest());
         }

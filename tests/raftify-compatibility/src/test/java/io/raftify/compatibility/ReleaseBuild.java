@@ -20,8 +20,8 @@ import org.springframework.util.FileSystemUtils;
 /** A built checkout of the last release. All clones on a machine share it, so it is built once for each JDK. */
 final class ReleaseBuild {
 
-    private static final String PROPERTY = "raftify.release.build";
-    private static final String CACHE_PROPERTY = "raftify.release.cache";
+    private static final String PROPERTY = "raftify.test.release.build";
+    private static final String CACHE_PROPERTY = "raftify.test.release.cache";
     private static final String CLASS_PATH_FILE = "target/cp.txt";
     private static final String WITH_KOTLIN_TESTS = "-Dextended.modules.skip=false";
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");

@@ -23,7 +23,7 @@ import org.springframework.util.FileSystemUtils;
 final class ReleasedSuite {
 
     /** A JUnit tag expression that replaces the default, which leaves out the release's slow tests. */
-    static final String TAGS_PROPERTY = "raftify.release.tags";
+    static final String TAGS_PROPERTY = "raftify.test.release.tags";
 
     private static final String AUTO_CONFIGURATIONS = "META-INF/spring/.*\\.AutoConfiguration\\.imports";
 

@@ -32,7 +32,7 @@ class ReleasedValuesTests {
     private static final Path WORK = Path.of("target", "released-values").toAbsolutePath();
     private static final String KOTLIN_TESTS = "raftify-kotlin-tests";
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", 1);
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", 1);
 
     /** Something that must happen in each round. Otherwise the releases could agree because both do nothing. */
     private record Expected(Step step, Aspect aspect, String text, int atLeast) {

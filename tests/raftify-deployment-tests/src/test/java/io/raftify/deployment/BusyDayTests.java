@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Kills, pauses, slows and restarts members, cuts their links, transfers the leadership and rolls out a build, while calls arrive at 70% of
  * the capacity. The volumes are as small as the manual allows. The next fault does not wait until a member has caught up. After the last
  * fault, all members must become ready without an operator. For a longer series, run
- * {@code .ci/run busy -Dtest=BusyDayTests -Draftify.test.seed=100 -Draftify.rounds=20}.
+ * {@code .ci/run busy -Dtest=BusyDayTests -Draftify.test.seed=100 -Draftify.test.round-count=20}.
  *
  * <p>Every answer must agree with the final state, and some command must succeed in every 5 s. The only exceptions are those of
  * {@link Availability.Excuse}. The manual has further ones, which this test does not grant:
@@ -47,7 +47,7 @@ class BusyDayTests {
 
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
+        return LongStream.range(first, first + Integer.getInteger("raftify.test.round-count", 2));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Deploys random edits forward and back, with faults and one {@link Twist}. Members get calls whether they are ready or not.
  *
  * <p>At each replacement, the test also kills, pauses or partitions one member. The edit must apply after the deployment, and not after the
- * rollback. For a longer series, run {@code .ci/run switches -Draftify.test.seed=100 -Draftify.rounds=20}.
+ * rollback. For a longer series, run {@code .ci/run switches -Draftify.test.seed=100 -Draftify.test.round-count=20}.
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
@@ -26,7 +26,7 @@ class DeploymentFaultTests {
 
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("raftify.rounds", Round.VISIBLE.size()));
+        return LongStream.range(first, first + Integer.getInteger("raftify.test.round-count", Round.VISIBLE.size()));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -27,7 +27,7 @@ class HarmlessEditRoundTests {
 
     static LongStream seeds() {
         long first = Long.getLong("raftify.test.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("raftify.rounds", 2));
+        return LongStream.range(first, first + Integer.getInteger("raftify.test.round-count", 2));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelRounds {
 
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", TestRounds.of(2, 10));
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", TestRounds.of(2, 10));
 
     private ModelRounds() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class OutagePropertyTests {
 
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", TestRounds.of(10, 25));
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", TestRounds.of(10, 25));
 
     /** What holds the leader up. */
     private enum Cause {

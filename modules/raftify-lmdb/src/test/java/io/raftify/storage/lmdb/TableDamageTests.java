@@ -34,12 +34,12 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage is reported or harmless, and never changes an answer. {@code -Draftify.rounds} makes the series longer. */
+/** Damage is reported or harmless, and never changes an answer. {@code -Draftify.test.round-count} makes the series longer. */
 @NullMarked
 class TableDamageTests {
 
     private static final int ROWS = 1_000;
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", 100);
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", 100);
 
     private TableFixture member;
     private Path file;

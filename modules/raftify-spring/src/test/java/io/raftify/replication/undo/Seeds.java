@@ -8,7 +8,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs a check for a series of seeds. {@code -Draftify.test.seed} sets the first, and {@code -Draftify.rounds} their number. */
+/** Runs a check for a series of seeds. {@code -Draftify.test.seed} sets the first, and {@code -Draftify.test.round-count} their number. */
 @NullMarked
 final class Seeds {
 
@@ -16,8 +16,8 @@ final class Seeds {
 
     static void check(int rounds, ThrowingConsumer<Long> check) {
         long first = Long.getLong("raftify.test.seed", 1);
-        int count = Integer.getInteger("raftify.rounds", rounds);
-        System.out.println("-Draftify.test.seed=" + first + " -Draftify.rounds=" + count);
+        int count = Integer.getInteger("raftify.test.round-count", rounds);
+        System.out.println("-Draftify.test.seed=" + first + " -Draftify.test.round-count=" + count);
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < first + count; seed++) {
             long current = seed;

@@ -88,7 +88,7 @@ class PlainTreeTests {
     @Test
     void hashesUnusualAndDamagedValuesAsTheParserDoesOrGivesUp() {
         System.out.println("Seed: " + seed);
-        int rounds = Integer.getInteger("raftify.rounds", 20_000);
+        int rounds = Integer.getInteger("raftify.test.round-count", 20_000);
         int hashed = 0;
         for (int i = 0; i < rounds; i++) {
             byte[] intact = CBOR.writeValueAsBytes(value(2, i % 4 != 0));

@@ -15,7 +15,7 @@ class AgreementSimulationTests {
 
     @Test
     void noAnswerIsTakenBackAndTheClusterHeals() {
-        simulate(Integer.getInteger("raftify.rounds", TestRounds.of(3_000, 10_000)));
+        simulate(Integer.getInteger("raftify.test.round-count", TestRounds.of(3_000, 10_000)));
     }
 
     @Test
@@ -75,7 +75,7 @@ class AgreementSimulationTests {
     }
 
     private static void simulate(int runs) {
-        System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.rounds=" + runs);
+        System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.test.round-count=" + runs);
         Simulation simulation = new Simulation();
         Simulation.Failure failure = simulation.runInParallel(SEED, runs);
         if (failure != null) {

@@ -37,7 +37,7 @@ class DirectRecordsTests {
 
     private static final CborFormat CBOR = new CborFormat().forState().withBoundedNumbers();
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("raftify.rounds", 500);
+    private static final int ROUNDS = Integer.getInteger("raftify.test.round-count", 500);
 
     enum Status {
         OPEN,

@@ -49,7 +49,7 @@ class IsoTimesTests {
         LocalDateTime end = first.plusYears(10_000);
         List<LocalDateTime> times = new ArrayList<>(
                 List.of(first, first.minusNanos(1), end, end.minusNanos(1), LocalDateTime.MIN, LocalDateTime.MAX));
-        for (int i = Integer.getInteger("raftify.rounds", 1_000); i > 0; i--) {
+        for (int i = Integer.getInteger("raftify.test.round-count", 1_000); i > 0; i--) {
             int unit = (int) Math.pow(10, random.nextInt(10));
             LocalDateTime time = first.plusDays(random.nextInt(3_700_000) - 20_000)
                     .plusSeconds(random.nextInt(86_400))
