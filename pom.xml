@@ -530,7 +530,9 @@
                   <include name="${lint.module}/src/*/java/**/*.java"/>
                   <!-- javac warns if main and test both describe a package -->
                   <exclude name="**/src/test/**/package-info.java"/>
-                  <compilerarg line="-Werror -Xlint:-options,-removal -proc:none -parameters -Xplugin:ErrorProne"/>
+                  <compilerarg line="-Werror -Xlint:-options,-removal -proc:none -parameters"/>
+                  <!-- These checks only ask for another spelling of correct code. -->
+                  <compilerarg value="-Xplugin:ErrorProne -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:BoxingComparator:OFF"/>
                   <compilerarg line="-XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true"/>
                   <compilerarg value="-processorpath"/>
                   <compilerarg pathref="maven.plugin.classpath"/>

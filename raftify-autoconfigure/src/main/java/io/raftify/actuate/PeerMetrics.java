@@ -34,7 +34,7 @@ public final class PeerMetrics {
                 update();
             }
 
-            /** A member that starts with a repair has no peers until then. */
+            // A member that starts with a repair has no peers until then.
             @Override
             public void leaderChanged(long term, @Nullable String leaderId) {
                 update();

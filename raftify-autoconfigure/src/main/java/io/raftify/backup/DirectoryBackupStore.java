@@ -98,7 +98,7 @@ final class DirectoryBackupStore implements BackupStore {
                 entries.add(entry);
                 BackupStore.requireListable(entries.size(), directory);
             }
-            return entries;
+            return List.copyOf(entries);
         } catch (NoSuchFileException notCreatedYet) {
             return List.of();
         } catch (DirectoryIteratorException failed) {

@@ -72,6 +72,7 @@ public final class LongestCall {
         return longest.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static List<CompletableFuture<Long>> call(
             Cluster cluster, ChildJvm<MemberMain> leader, Duration time, boolean leases) {
         return cluster.processes().stream()

@@ -36,7 +36,7 @@ class CorrectProgramsTests {
     }
 
     /** Lombok's {@code @EqualsAndHashCode(callSuper = true)} generates these methods. */
-    @SuppressWarnings("SuperCallToObjectMethod")
+    @SuppressWarnings({"SuperCallToObjectMethod", "ThrowableEqualsHashCode"})
     static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -56,6 +56,7 @@ class WiderChecksTests {
             }
             """;
 
+    @SuppressWarnings("InlineFormatString")
     private static final String SHOP = """
             record Line(String item) {}
             record ByItem(String item) {}

@@ -99,7 +99,7 @@ final class TestSelection {
                 return name;
             }
 
-            /** A text can name a class, to load it or to read its log. */
+            // A text can name a class, to load it or to read its log.
             @Override
             public Object mapValue(Object value) {
                 if (value instanceof String text) {

@@ -148,7 +148,7 @@ public final class FormatUpgrade {
         }
         lines.forEach(peersByLine::remove);
         peersByLine.forEach((line, having) -> lines.add("on " + String.join(", ", having) + ": " + line));
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Says what the cluster lacks while an upgrade is pending; null if none is. */

@@ -77,7 +77,7 @@ final class Block {
     }
 
     /** The result may be in the buffer. It is then valid only until the buffer is used again; see {@link #owned}. */
-    @SuppressWarnings("ByteBufferBackingArray") // As above.
+    @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // As above.
     static Block read(BlockFile file, Path path, long generation, byte[] key, byte[] buffer) throws IOException {
         Map.Entry<byte[], ByteBuffer> found = file.ceiling(key, buffer);
         if (found == null) {

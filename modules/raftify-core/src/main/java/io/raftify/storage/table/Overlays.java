@@ -43,6 +43,7 @@ final class Overlays {
     }
 
     /** See {@link StateTable#get}. */
+    @SuppressWarnings("ReferenceEquality")
     byte @Nullable [] get(byte[] key, StoredRows rows) throws IOException {
         byte[] full = Keys.join(prefix, key);
         byte[] value = active.get(full);

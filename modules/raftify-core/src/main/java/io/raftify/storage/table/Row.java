@@ -14,6 +14,7 @@ record Row(byte[] key, byte[] value) {
     /** The row's share of a tree node, and two array headers. */
     private static final int HEAP_OVERHEAD = 80;
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isDeleted() {
         return value == DELETED;
     }

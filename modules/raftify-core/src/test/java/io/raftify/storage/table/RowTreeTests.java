@@ -112,6 +112,7 @@ class RowTreeTests {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void assertRows(Rows rows, Map<byte[], byte[]> expected) throws IOException {
         int differences = 0;
         for (Map.Entry<byte[], byte[]> entry : expected.entrySet()) {

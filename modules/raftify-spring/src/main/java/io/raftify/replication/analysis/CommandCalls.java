@@ -69,7 +69,7 @@ final class CommandCalls {
                 commandsAt(step).forEach(command -> found.add(new CommandCall(call, command, step.caught())));
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private boolean isReviewed(Step step, Deterministic.Kind kind) {

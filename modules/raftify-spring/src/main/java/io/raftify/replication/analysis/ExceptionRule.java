@@ -66,7 +66,7 @@ final class ExceptionRule {
                 }
             });
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** The classes of the object that the instruction creates, or of the exception that it reads from a field. */
@@ -164,6 +164,6 @@ final class ExceptionRule {
                         source.type().getName(),
                         "a retry, a client and a caller on a standby would get a RemoteCommandException instead.",
                         remedy))));
-        return found;
+        return List.copyOf(found);
     }
 }

@@ -275,7 +275,7 @@ final class Failures {
                 .limit(1)
                 .flatMap(method -> Stream.of(method.getExceptionTypes()))
                 .forEach(declared -> failures.add(new Failure(declared, false, false, false)));
-        return failures;
+        return List.copyOf(failures);
     }
 
     private static Failure accident(Class<?> type) {

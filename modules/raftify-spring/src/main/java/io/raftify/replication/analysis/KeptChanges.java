@@ -138,6 +138,6 @@ final class KeptChanges {
                 return List.of();
             }
         }
-        return names;
+        return List.copyOf(names);
     }
 }

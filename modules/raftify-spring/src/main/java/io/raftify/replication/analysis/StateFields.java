@@ -130,6 +130,7 @@ final class StateFields {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void addClasses(ResolvableType root, Class<?> bean, Set<Class<?>> found, Map<Class<?>, Class<?>> beans) {
         Set<java.lang.reflect.Type> expanded = new HashSet<>();
         Set<ResolvableType> inherited = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -5,6 +5,7 @@ import io.raftify.replication.StateDivergence;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -80,7 +81,7 @@ final class ListenerTypes {
         types.removeIf(type -> isOfSpring(type)
                 || type == StateDivergence.class
                 || type.getPackageName().equals(RaftNode.class.getPackageName()));
-        return types;
+        return Collections.unmodifiableSet(types);
     }
 
     static Method methodOf(ApplicationListenerMethodAdapter adapter) {

@@ -88,6 +88,7 @@ public final class StateOrigin implements LibraryState {
     }
 
     @Override
+    @SuppressWarnings("DistinctVarargsChecker")
     public Runnable read(DataInputStream in) throws IOException {
         Runnable restoreHost = host.read(in);
         int size = 2 * Long.BYTES + DOUBT_BYTES;

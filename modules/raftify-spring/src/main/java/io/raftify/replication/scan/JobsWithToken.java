@@ -11,6 +11,7 @@ import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.support.Declarations;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class JobsWithToken {
                         unreadable.toString());
             }
         }
-        return uses;
+        return Collections.unmodifiableMap(uses);
     }
 
     private static Stream<Job> jobsOf(Class<?> bean, Pointcut leaderOnly) {

@@ -69,6 +69,7 @@ public final class LeaderOnlyCheck
 
     /** Covers child contexts. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
                 && context.getBeanFactory() != beanFactory) {

@@ -149,7 +149,7 @@ class WriteBoundTests {
         public void drain() {
             while (!inbox.isEmpty()) {
                 notes.put(inbox.get(0), "n".repeat(MIB));
-                inbox.remove(0);
+                inbox.remove(/* index */ 0);
             }
         }
 

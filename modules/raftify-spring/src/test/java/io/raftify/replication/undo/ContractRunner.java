@@ -99,6 +99,7 @@ final class ContractRunner {
         }
     }
 
+    @SuppressWarnings("JdkObsolete")
     private void run(TestCase test) {
         requests.clear();
         if (catchThrowable(test::runBare) != null) {

@@ -219,6 +219,7 @@ final class MapSteps<K, V> {
                         () -> useView(entries, (Set<Map.Entry<K, V>>) Sequenced.MAP.call(map, "sequencedEntrySet")));
     }
 
+    @SuppressWarnings("JdkObsolete")
     private Choice addConcurrentSteps(Choice choice, ConcurrentHashMap<K, V> concurrent) {
         K wanted = key();
         return choice.use(

@@ -303,7 +303,7 @@ final class TableEntries implements Entries {
         }
     }
 
-    private final class TableRow implements Row {
+    final class TableRow implements Row {
 
         private final byte[] position;
         private final byte[] bytes;

@@ -102,7 +102,7 @@ final class TableIndexes {
                 moves.add(new Move(index.kind(), from, to));
             }
         }
-        return moves;
+        return List.copyOf(moves);
     }
 
     static void apply(List<Move> moves, MapTable table) {

@@ -65,6 +65,7 @@ final class ValueCopies {
                 || (value != null && (ValueClasses.isClass(value.getClass()) || ConvertedValues.isConverted(value)));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Object copy(Object value, boolean freeze) {
         Class<?> converted = ConvertedValues.convertedClassOf(value);
         if (converted != null) {
@@ -124,6 +125,7 @@ final class ValueCopies {
     }
 
     /** Replaces each part by its copy, and returns whether any of them is another object. */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean replaceAll(List<@Nullable Object> parts, boolean freeze) {
         boolean replaced = false;
         for (int i = 0; i < parts.size(); i++) {

@@ -136,7 +136,7 @@ final class SameMeaning {
         if (beside instanceof BigDecimal) {
             values.add(new BigDecimal(number.toString()).stripTrailingZeros());
         }
-        return values;
+        return Collections.unmodifiableSet(values);
     }
 
     /** The ways in which the JDK itself writes a value. */

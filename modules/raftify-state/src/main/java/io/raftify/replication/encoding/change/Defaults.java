@@ -98,6 +98,7 @@ final class Defaults {
     }
 
     /** See {@link TypeChanges#setKotlinDefaults}. */
+    @SuppressWarnings("ReferenceEquality")
     static boolean setKotlinDefaults(Object into, List<Field> fields, Set<String> written) {
         Class<?> type = into.getClass();
         @Nullable Object[] values = new Object[fields.size()];

@@ -122,6 +122,7 @@ final class Differences {
                 + "' again each time the value is deserialized; move that step to a factory method";
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Difference compare(@Nullable Object given, @Nullable Object copy, @Nullable Field in) {
         Object original = Tracked.targetOrNull(given);
         if (original == copy || (original == null && isEmptyOptional(copy))) {

@@ -45,6 +45,7 @@ final class PropertyComparison {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean same(@Nullable Object value, @Nullable Object copy, int depth) {
         if (value instanceof BigDecimal one && copy instanceof BigDecimal other) {
             // JavaMoney does not reveal the scale of its number.
@@ -121,7 +122,7 @@ final class PropertyComparison {
             }
             found.add(new Entry(element, null));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private boolean sameField(Field field, Object value, Object copy, int depth) {

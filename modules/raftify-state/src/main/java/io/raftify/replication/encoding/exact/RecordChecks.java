@@ -106,6 +106,7 @@ public final class RecordChecks {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static @Nullable Field firstChanged(ClassModel model, @Nullable Object[] components, Object record) {
         for (int i = 0; i < components.length; i++) {
             if (holdsNumber(model.components().get(i), record, components[i])) {

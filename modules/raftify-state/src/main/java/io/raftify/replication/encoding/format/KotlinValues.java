@@ -108,6 +108,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public Object deserialize(JsonParser in, DeserializationContext context) {
             boolean isObject = in.isExpectedStartObjectToken();
             if (!isObject && !wrapsScalar) {
@@ -139,6 +140,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
             return initialized(created, context);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private @Nullable Object[] readProperties(JsonParser in, DeserializationContext context) {
             @Nullable Object[] values = new Object[fields.size()];
             Arrays.fill(values, MISSING);
@@ -184,6 +186,7 @@ public final class KotlinValues extends ValueDeserializerModifier {
         }
 
         /** Marks the values that the constructor takes as {@link MissingProperties#MISSING}. */
+        @SuppressWarnings("ReferenceEquality")
         private Object construct(@Nullable Object[] values, DeserializationContext context) {
             ValueInstantiator instantiator = getValueInstantiator();
             if (!instantiator.canCreateFromObjectWith()) {

@@ -14,6 +14,7 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -158,7 +159,7 @@ final class KeyEquality {
             for (int i = 0; i < Keys.components(component.getClass()).size(); i++) {
                 others.addAll(withOtherComponent(component, i));
             }
-            return others;
+            return Collections.unmodifiableList(others);
         }
         if (component == null) {
             return List.of();

@@ -268,7 +268,7 @@ public final class KotlinSchema {
                 }
             }
         }
-        return changes;
+        return List.copyOf(changes);
     }
 
     /** Whether a recorded meaning was inside a class and is now outside, or the reverse. Such meanings cannot be compared. */
