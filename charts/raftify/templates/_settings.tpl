@@ -51,6 +51,8 @@ spring.grpc.server.port: 9101
 {{- if ne .Values.tls "none" }}
 spring.grpc.server.ssl: {enabled: true, bundle: raftify-server, client-auth: require}
 {{ include "raftify.bundle" "server" }}
+{{- else }}
+raftify.service.allow-anonymous: true
 {{- end }}
 {{- end }}
 {{- with .Values.backup }}

@@ -34,6 +34,8 @@ management:
       access: unrestricted
     raftbackup:
       access: read-only
+    rafttimers:
+      show-values: always
     health:
       show-details: always
       probes:

@@ -46,6 +46,7 @@ class WallsTests {
                     .and(not(name("io.raftify.replication.call.CallProgress")))
                     .and(resideOutsideOfPackage("io.raftify.replication.remote"))
                     .and(not(name("io.raftify.replication.support.RestoreRehearsal")))
+                    .and(not(name("io.raftify.replication.support.DevToolsRun")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 

@@ -3,6 +3,7 @@ package io.raftify.autoconfigure;
 import io.raftify.check.AdvisoryCheck;
 import io.raftify.node.StorageType;
 import io.raftify.replication.ReplicatedBeans;
+import io.raftify.replication.support.DevToolsRun;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -64,13 +65,17 @@ final class PropertyPreparation implements BeanFactoryPostProcessor {
                             + " Keep the file META-INF/spring-configuration-metadata.json of raftify-autoconfigure when you repackage it.";
             LoggerFactory.getLogger(PropertyPreparation.class).warn("{}", warning);
         }
-        AdvisoryCheck.run("the names of the properties", new UnknownProperties(known, values)::report);
+        new UnknownProperties(known, values).check();
         AdvisoryCheck.run(
                 "whether a client has the settings of a member", () -> OnClientCondition.reportConflict(environment));
         known.forEach(property -> ScalarProperties.normalize(property, values));
         if (configuresMember(beans)) {
             requireEngine(beans.getBeanClassLoader());
-            prepareMember(values, new Standalone(values, environment, beans.getBeanClassLoader()));
+            Standalone standalone = new Standalone(values, environment, beans.getBeanClassLoader());
+            prepareMember(values, standalone);
+            if (standalone.underDevTools()) {
+                beans.registerSingleton("raftDevToolsRun", new DevToolsRun());
+            }
         }
         if (!values.raw(PeersProperty.NAME).isEmpty() && peers.isEmpty()) {
             values.set(PeersProperty.NAME, ""); // Unused, but the binder would reject a string.

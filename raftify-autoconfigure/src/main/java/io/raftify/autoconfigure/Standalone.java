@@ -76,13 +76,27 @@ final class Standalone {
 
     /** A container without a volume, or another working directory, would otherwise lose the data without a word. */
     private void useDefaultDirectory(String directory) {
+        File absolute = new File(directory).getAbsoluteFile();
+        if (isOnCloudPlatform() && !values.get("raftify.storage.type").strip().equalsIgnoreCase(StorageType.MEMORY)) {
+            throw new ConfigurationException(
+                    "The property '" + NAME + "' is true, but '" + DataDirProperty.NAME + "' is not set. On "
+                            + CloudPlatform.getActive(environment) + ", the data in '" + absolute
+                            + "' would be lost with the container.",
+                    "Set '" + DataDirProperty.NAME + "' to a directory on a persistent volume. If '" + absolute
+                            + "' already has data, name that directory, or copy it to the volume.");
+        }
         values.set(DataDirProperty.NAME, directory);
-        if (values.isTrue(NAME) && !new File(directory).exists()) {
+        if (values.isTrue(NAME) && !absolute.exists()) {
             log.warn(
                     "The standalone member starts empty in '{}', below the working directory. In a container, set '{}' to a volume.",
-                    new File(directory).getAbsolutePath(),
+                    absolute,
                     DataDirProperty.NAME);
         }
+    }
+
+    private boolean isOnCloudPlatform() {
+        CloudPlatform platform = CloudPlatform.getActive(environment);
+        return platform != null && platform != CloudPlatform.NONE;
     }
 
     /** Ignoring the other peers could create one cluster per member. Only a member that has grown may list them. */
@@ -107,11 +121,10 @@ final class Standalone {
     }
 
     /** DevTools alone is not enough: it also runs in an image with unpacked classes, if it was deployed by accident. */
-    private boolean underDevTools() {
-        CloudPlatform platform = CloudPlatform.getActive(environment);
+    boolean underDevTools() {
         return classLoader instanceof URLClassLoader restarting
                 && restarting.getClass().getName().startsWith("org.springframework.boot.devtools.")
-                && (platform == null || platform == CloudPlatform.NONE)
+                && !isOnCloudPlatform()
                 && values.raw("spring.devtools.remote.secret").isEmpty()
                 && Stream.of(restarting.getURLs()).anyMatch(Standalone::isInProject);
     }

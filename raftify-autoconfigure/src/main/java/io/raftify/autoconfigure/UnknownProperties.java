@@ -1,9 +1,12 @@
 package io.raftify.autoconfigure;
 
+import io.raftify.check.AdvisoryCheck;
 import io.raftify.client.RemovedProperty;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,13 +20,14 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Warns of misspelled and misplaced keys, each with the nearest known one. Logs no values, which may be secrets. */
+/** Finds misspelled and misplaced keys, each with the nearest known one. Shows no values, which may be secrets. */
 final class UnknownProperties {
 
     private static final Logger log = LoggerFactory.getLogger(UnknownProperties.class);
 
     private static final String PREFIX = "raftify";
     private static final String CLIENT = "raftify.client";
+    private static final String COORDINATION = "raftify.coordination.";
 
     /** The variables of the CLI, and those that Kubernetes sets for a service whose name starts with the prefix. */
     private static final Pattern OTHER_VARIABLES = Pattern.compile(
@@ -37,10 +41,20 @@ final class UnknownProperties {
         this.values = values;
     }
 
-    void report() {
-        if (known.isEmpty()) {
-            return;
+    /** Throws a {@link ConfigurationException} that names all unknown keys under the prefix. Warns of those that may be meant for others. */
+    void check() {
+        List<String> refused = new ArrayList<>();
+        if (!known.isEmpty()) {
+            AdvisoryCheck.run("the names of the properties", () -> find(refused));
         }
+        if (!refused.isEmpty()) {
+            throw new ConfigurationException(
+                    String.join(System.lineSeparator(), refused),
+                    "Correct or remove each of these properties. If one is your own, move it out of 'raftify'.");
+        }
+    }
+
+    private void find(List<String> refused) {
         for (ConfigurationPropertySource source : values.sources()) {
             if (source instanceof IterableConfigurationPropertySource names) {
                 boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
@@ -48,15 +62,24 @@ final class UnknownProperties {
                     ConfigurationProperty property =
                             isSuspect(name, variables) ? source.getConfigurationProperty(name) : null;
                     if (property != null && !isHarmless(property, variables) && !failsTheStart(property)) {
-                        log.warn(
-                                "The property '{}' ({}) is unknown and ignored. {}",
-                                name,
-                                property.getOrigin(),
-                                advice(property));
+                        String subject = "The property '" + name + "' (" + property.getOrigin() + ") is unknown";
+                        if (variables || mayBeMeantForOthers(name)) {
+                            log.warn("{} and ignored. {}", subject, advice(property));
+                        } else {
+                            refused.add(subject + ". " + advice(property));
+                        }
                     }
                 }
             }
         }
+    }
+
+    /** A key outside the prefix may be the application's own. A shared file may configure a module that this application lacks. */
+    private boolean mayBeMeantForOthers(ConfigurationPropertyName name) {
+        return !name.getElement(0, Form.UNIFORM).equals(PREFIX)
+                || (name.toString().startsWith(COORDINATION)
+                        && known.stream()
+                                .noneMatch(each -> each.name().toString().startsWith(COORDINATION)));
     }
 
     private boolean isSuspect(ConfigurationPropertyName name, boolean variables) {
@@ -85,10 +108,15 @@ final class UnknownProperties {
     }
 
     private boolean failsTheStart(ConfigurationProperty property) {
-        String name = flat(property.getName().toString());
+        return removed(property.getName())
+                .filter(removed -> removed.refuses(values.resolve(property.getValue())))
+                .isPresent();
+    }
+
+    private static Optional<RemovedProperty> removed(ConfigurationPropertyName name) {
         return Stream.of(RemovedProperty.values())
-                .anyMatch(removed ->
-                        flat(removed.property()).equals(name) && removed.refuses(values.resolve(property.getValue())));
+                .filter(removed -> flat(removed.property()).equals(flat(name.toString())))
+                .findFirst();
     }
 
     /** An empty YAML section, a setting of tests, another program's variable, or a key that a known property refers to. */
@@ -118,6 +146,9 @@ final class UnknownProperties {
 
     private String advice(ConfigurationProperty property) {
         ConfigurationPropertyName name = property.getName();
+        if (removed(name).isPresent()) {
+            return "It was removed, and its value only repeats the default behavior.";
+        }
         ConfigurationPropertyName corrected = withCorrectPrefix(name);
         if (corrected != null && isKnown(corrected, false)) {
             return "Did you mean '" + corrected + "'?";

@@ -54,7 +54,8 @@ class BeanService implements RaftServiceGrpc.AsyncService, BindableService {
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(service::addMethod);
-        return ServerInterceptors.intercept(service.build(), new OperatorHeader(), new ClusterCheck(streams.reports));
+        return ServerInterceptors.intercept(
+                service.build(), streams.rules.loginCheck(), new OperatorHeader(), new ClusterCheck(streams.reports));
     }
 
     @Override

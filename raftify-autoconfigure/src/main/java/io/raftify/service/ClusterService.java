@@ -37,6 +37,7 @@ final class ClusterService extends BeanService {
     private final RaftEndpointWebExtension status;
     private final boolean open;
     private final OperatorCheck operators;
+    private final OpenServiceCheck server;
 
     /** @param access what the endpoint allows */
     ClusterService(
@@ -45,16 +46,21 @@ final class ClusterService extends BeanService {
             RaftEndpoint endpoint,
             BeanStatistics statistics,
             Access access,
-            OperatorCheck operators) {
+            OperatorCheck operators,
+            OpenServiceCheck server) {
         super(calls, streams);
         this.endpoint = endpoint;
         this.status = new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
         this.open = access == Access.UNRESTRICTED;
         this.operators = operators;
+        this.server = server;
     }
 
     private <T> void answerOperator(StreamObserver<T> caller, Callable<T> work) {
-        String rejection = operators.rejection(new Caller());
+        String rejection = server.operatorRejection();
+        if (rejection == null) {
+            rejection = operators.rejection(new Caller());
+        }
         if (rejection == null) {
             answer(caller, work);
         } else {

@@ -1,6 +1,7 @@
 package io.raftify.service;
 
 import io.raftify.actuate.OperatorCheck;
+import io.raftify.actuate.OwnAccess;
 import io.raftify.actuate.RaftEndpoint;
 import io.raftify.autoconfigure.ConditionalOnClient;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
@@ -66,8 +67,8 @@ public final class RaftifyServiceAutoConfiguration {
     }
 
     @Bean
-    OpenServiceWarning raftifyOpenServiceWarning(ApplicationContext context, UnaryRules rules) {
-        return new OpenServiceWarning(context, rules);
+    OpenServiceCheck raftifyOpenServiceCheck(ApplicationContext context, UnaryRules rules) {
+        return new OpenServiceCheck(context, rules);
     }
 
     /** With what the actuator shows and does, as far as it does. */
@@ -83,14 +84,18 @@ public final class RaftifyServiceAutoConfiguration {
                 RaftEndpoint endpoint,
                 BeanStatistics statistics,
                 EndpointAccessResolver access,
+                OpenServiceCheck server,
                 ApplicationContext context) {
+            EndpointId id = EndpointId.of("raft");
             return new ClusterService(
                     calls,
                     streams,
                     endpoint,
                     statistics,
-                    access.accessFor(EndpointId.of("raft"), Access.READ_ONLY),
-                    OperatorCheck.of(context));
+                    access.accessFor(id, Access.READ_ONLY)
+                            .cap(OwnAccess.limits(context.getEnvironment()).accessFor(id, Access.READ_ONLY)),
+                    OperatorCheck.of(context),
+                    server);
         }
     }
 

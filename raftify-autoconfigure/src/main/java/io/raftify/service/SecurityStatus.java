@@ -32,6 +32,12 @@ final class SecurityStatus {
         };
     }
 
+    /** Whether this thread has a caller. An anonymous token counts, because only a rule of the application lets one pass. */
+    static boolean isAdmitted() {
+        Authentication caller = SecurityContextHolder.getContext().getAuthentication();
+        return caller != null && caller.isAuthenticated();
+    }
+
     static @Nullable Status of(Exception failed) {
         if (failed instanceof AccessDeniedException) {
             return new AuthenticationTrustResolverImpl()

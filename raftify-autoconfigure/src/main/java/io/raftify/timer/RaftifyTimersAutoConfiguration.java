@@ -1,6 +1,7 @@
 package io.raftify.timer;
 
 import io.raftify.actuate.OperatorCheck;
+import io.raftify.actuate.OwnAccess;
 import io.raftify.actuate.TimerMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
@@ -25,6 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /** Auto-configuration for monitoring timers, effects and events. */
@@ -34,13 +36,18 @@ public final class RaftifyTimersAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    @Import(OwnAccess.class)
     static class EndpointConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
         @ConditionalOnAvailableEndpoint
         TimersEndpoint raftTimersEndpoint(PendingTimers timers, ApplicationContext context) {
-            return new TimersEndpoint(timers, OperatorCheck.of(context), new TimerActions(timers, context));
+            return new TimersEndpoint(
+                    timers,
+                    OperatorCheck.of(context),
+                    ShownValues.of(context.getEnvironment()),
+                    new TimerActions(timers, context));
         }
     }
 

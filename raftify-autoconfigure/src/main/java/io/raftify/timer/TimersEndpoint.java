@@ -93,11 +93,13 @@ final class TimersEndpoint {
 
     private final PendingTimers timers;
     private final OperatorCheck operators;
+    private final ShownValues shown;
     private final TimerActions actions;
 
-    TimersEndpoint(PendingTimers timers, OperatorCheck operators, TimerActions actions) {
+    TimersEndpoint(PendingTimers timers, OperatorCheck operators, ShownValues shown, TimerActions actions) {
         this.timers = timers;
         this.operators = operators;
+        this.shown = shown;
         this.actions = actions;
     }
 
@@ -141,6 +143,13 @@ final class TimersEndpoint {
         if (rejection != null) {
             return problem(403, "Timers cannot be looked up by key. " + rejection);
         }
+        if (!shown.to(caller)) {
+            return problem(
+                    403,
+                    "Timers cannot be looked up by key, because that would confirm a masked key. Set "
+                            + ShownValues.PROPERTY + " to when-authorized or always. With when-authorized, the caller"
+                            + " needs a login and one of the endpoint's roles.");
+        }
         Stream<String> tasks =
                 task != null ? Stream.of(task) : timers.tasks().stream().map(PendingTimers.Task::task);
         return new WebEndpointResponse<>(describe(
@@ -148,7 +157,7 @@ final class TimersEndpoint {
     }
 
     private Descriptor describe(SecurityContext caller, List<RowDetails> rows) {
-        boolean masked = operators.rejection(caller) != null;
+        boolean masked = !shown.to(caller);
         List<TaskDescriptor> tasks = timers.tasks().stream()
                 .map(task -> TaskDescriptor.of(task, timers.details(task.task())))
                 .toList();

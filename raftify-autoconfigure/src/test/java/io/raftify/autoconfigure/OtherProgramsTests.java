@@ -63,7 +63,12 @@ class OtherProgramsTests {
 
     @BeforeEach
     void start() {
-        members = new Members(3, directory.resolve("data"), Application.class, "raftify.service.enabled=true");
+        members = new Members(
+                3,
+                directory.resolve("data"),
+                Application.class,
+                "raftify.service.enabled=true",
+                "spring.grpc.server.address=127.0.0.1");
         for (int i = 0; i < 3; i++) {
             members.with("n" + (i + 1), List.of("spring.grpc.server.port=" + ports.get(i)));
         }

@@ -307,7 +307,7 @@ class PausedCommandsTests {
                 "n1",
                 List.of(
                         "raftify.service.enabled=true",
-                        "raftify.service.allow-anonymous=true",
+                        "spring.grpc.server.address=127.0.0.1",
                         "spring.grpc.server.port=" + port));
         members.with("n2", List.of("spring.grpc.server.enabled=false"));
         return members;

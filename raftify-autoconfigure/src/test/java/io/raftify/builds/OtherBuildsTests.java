@@ -101,12 +101,7 @@ class OtherBuildsTests {
         java(jars, run("-XX:AOTCacheOutput=" + cache, APPLICATION));
         assertThat(cache).exists();
 
-        String said = java(
-                jars,
-                run(
-                        "-XX:AOTCache=" + cache,
-                        "-Xlog:class+load:file=" + loaded,
-                        APPLICATION));
+        String said = java(jars, run("-XX:AOTCache=" + cache, "-Xlog:class+load:file=" + loaded, APPLICATION));
 
         assertThat(said).as("a hundred more").contains("counted 200 on a ");
         assertThat(loaded).content().contains("io.raftify.replication.ReplicatedBeans source: shared objects file");
@@ -328,7 +323,8 @@ class OtherBuildsTests {
     }
 
     private void javac(Path classes, String classPath, Path sources) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("-parameters", "-proc:full", "-d", classes.toString(), "-cp", classPath));
+        List<String> arguments =
+                new ArrayList<>(List.of("-parameters", "-proc:full", "-d", classes.toString(), "-cp", classPath));
         try (Stream<Path> files = Files.walk(sources)) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
         }

@@ -1,6 +1,7 @@
 package io.raftify.clientmode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -39,6 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.security.authentication.DefaultAuthenticationEventPublisher;
 
 /** Clients of a member whose gRPC server requires mutual TLS. */
 @NullMarked
@@ -86,6 +90,9 @@ class SecuredClientTests {
         }
     }
 
+    @Import(DefaultAuthenticationEventPublisher.class)
+    static class SecuredShop extends Shop {}
+
     @EnableAutoConfiguration
     @ImportReplicatedBean(name = "stock", type = Convenient.class)
     static class OtherService {}
@@ -103,6 +110,7 @@ class SecuredClientTests {
         KeyStore foreign = other.keyOf("CN=client");
         bundle("client", trusted, ours.trust());
         bundle("foreign", foreign, ours.trust());
+        bundle("keyless", ours.trust(), ours.trust());
         bundle("shared", TestAuthority.merge(Map.of("a", foreign, "b", trusted, "c", foreign)), ours.trust());
         KeyStore onlyForServers = ours.keyOf("CN=web", "eku=serverAuth");
         KeyStore onlyForClients = ours.keyOf("CN=client", "eku=clientAuth");
@@ -145,6 +153,33 @@ class SecuredClientTests {
                             .count())
                     .isOne();
             assertThat(meters.find("raftify.state.size").meters()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "require, true, client, true",
+        "optional, true, client, true",
+        "optional, true, keyless, false",
+        "require, false, foreign, false"
+    })
+    void verifiedCertificateReplacesTheLoginOfSpringSecurity(
+            String clientAuth, boolean verified, String bundle, boolean admitted) {
+        try (ConfigurableApplicationContext secured = start(
+                        SecuredShop.class,
+                        "--spring.grpc.server.ssl.client-auth=" + clientAuth,
+                        "--spring.grpc.server.ssl.secure=" + verified);
+                ConfigurableApplicationContext client = start(
+                        DocumentedService.class,
+                        "--raftify.client.ssl.bundle=" + bundle,
+                        "--raftify.client.members=127.0.0.1:"
+                                + secured.getBean(GrpcServerLifecycle.class).getPort())) {
+            Stock stock = client.getBean(Stock.class);
+            if (admitted) {
+                assertThat(stock.add("pen", 1)).isOne();
+            } else {
+                assertThatException().isThrownBy(() -> stock.add("pen", 1)).withMessageContaining("anonymous calls");
+            }
         }
     }
 

@@ -80,6 +80,7 @@ class RaftServiceTests {
     private static ConfigurableApplicationContext start(String name, String... more) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--spring.grpc.server.port=0",
+                "--spring.grpc.server.address=127.0.0.1",
                 "--raftify.proposal.timeout=60s",
                 "--raftify.node-id=n1",
                 "--raftify.data-dir=" + directory.resolve(name),

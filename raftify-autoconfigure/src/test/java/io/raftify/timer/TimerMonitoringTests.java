@@ -67,10 +67,10 @@ class TimerMonitoringTests {
         }
     }
 
-    static class Anonymous implements SecurityContext {
+    record Caller(@Nullable Principal principal) implements SecurityContext {
         @Override
         public @Nullable Principal getPrincipal() {
-            return null;
+            return principal;
         }
 
         @Override
@@ -81,32 +81,38 @@ class TimerMonitoringTests {
 
     @Test
     void failingEffectShowsInMetersHealthAndTheEndpoint() {
-        runner.withBean(Outbox.class).run(context -> {
-            context.getBean(Outbox.class).add(null);
+        runner.withBean(Outbox.class)
+                .withPropertyValues("management.endpoint.rafttimers.show-values=when-authorized")
+                .run(context -> {
+                    context.getBean(Outbox.class).add(null);
 
-            MeterRegistry meters = context.getBean(MeterRegistry.class);
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                assertThat(meters.get("raftify.timers.failures")
-                                .tags("task", "send", "kind", "effect")
-                                .functionCounter()
-                                .count())
-                        .isPositive();
-                assertThat(meters.get("raftify.timers.overdue").timeGauge().value())
-                        .isPositive();
-            });
-            assertThat(meters.get("raftify.timers.pending").gauge().value()).isOne();
-            assertThat(context.getBean(HealthIndicator.class).health().getDetails())
-                    .containsEntry("oldestTask", "send");
-            TimersEndpoint endpoint = context.getBean(TimersEndpoint.class);
-            assertThat(endpoint.timers(SecurityContext.NONE, null, null).timers())
-                    .map(TimersEndpoint.RowDescriptor::key)
-                    .containsExactly("request 1");
-            assertThat(endpoint.timers(new Anonymous(), null, null).timers())
-                    .map(TimersEndpoint.RowDescriptor::key)
-                    .containsExactly("******");
-            assertThatThrownBy(() -> endpoint.timers(SecurityContext.NONE, null, -1))
-                    .isInstanceOf(InvalidEndpointRequestException.class);
-        });
+                    MeterRegistry meters = context.getBean(MeterRegistry.class);
+                    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                        assertThat(meters.get("raftify.timers.failures")
+                                        .tags("task", "send", "kind", "effect")
+                                        .functionCounter()
+                                        .count())
+                                .isPositive();
+                        assertThat(meters.get("raftify.timers.overdue")
+                                        .timeGauge()
+                                        .value())
+                                .isPositive();
+                    });
+                    assertThat(meters.get("raftify.timers.pending").gauge().value())
+                            .isOne();
+                    assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+                            .containsEntry("oldestTask", "send");
+                    TimersEndpoint endpoint = context.getBean(TimersEndpoint.class);
+                    assertThat(endpoint.timers(new Caller(() -> "operator"), null, null)
+                                    .timers())
+                            .map(TimersEndpoint.RowDescriptor::key)
+                            .containsExactly("request 1");
+                    assertThat(endpoint.timers(new Caller(null), null, null).timers())
+                            .map(TimersEndpoint.RowDescriptor::key)
+                            .containsExactly("******");
+                    assertThatThrownBy(() -> endpoint.timers(SecurityContext.NONE, null, -1))
+                            .isInstanceOf(InvalidEndpointRequestException.class);
+                });
     }
 
     @Test

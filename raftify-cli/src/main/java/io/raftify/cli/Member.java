@@ -229,7 +229,7 @@ final class Member {
         URI asked = endpoint.resolve(response.uri().getRawPath());
         String answered = asked + " answered " + response.statusCode() + ": ";
         return switch (response.statusCode()) {
-            case 302, 401, 403 -> answered + (detail.contains("raftify.security") ? detail : denial(response));
+            case 302, 401, 403 -> answered + (namesSetting(detail) ? detail : denial(response));
             case 404, 405 ->
                 "There is no such operation at " + asked
                         + ". Expose the endpoint (management.endpoints.web.exposure.include=" + endpointId
@@ -240,6 +240,11 @@ final class Member {
                         + ". If the actuator has its own port (management.server.port), use that one";
             default -> answered + detail;
         };
+    }
+
+    /** A refusal by raftify names the property that lifts it. */
+    private static boolean namesSetting(String detail) {
+        return detail.contains("raftify.security") || detail.contains("management.endpoint.");
     }
 
     /** Spring Security reports a missing CSRF token like a failed login. A GET needs no token, and so tells them apart. */

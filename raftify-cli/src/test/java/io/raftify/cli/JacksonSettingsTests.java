@@ -148,6 +148,7 @@ class JacksonSettingsTests {
     private WebMember start(String... settings) {
         List<String> arguments = new ArrayList<>(List.of(settings));
         arguments.add(EXPOSE_ALL);
+        arguments.add("--management.endpoint.rafttimers.show-values=always");
         arguments.add("--raftify.coordination.enabled=true");
         arguments.add("--management.endpoint.rafttimers.access=unrestricted");
         return WebMember.start(

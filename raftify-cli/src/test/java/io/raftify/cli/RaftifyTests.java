@@ -51,6 +51,7 @@ class RaftifyTests {
                 "n1",
                 "--raftify.cluster.peers.n1=" + first,
                 "--raftify.service.enabled=true",
+                "--spring.grpc.server.address=127.0.0.1",
                 "--spring.grpc.server.port=" + service);
     }
 

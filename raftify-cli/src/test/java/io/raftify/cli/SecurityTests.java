@@ -1,10 +1,16 @@
 package io.raftify.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftify.actuate.RaftEndpoint;
@@ -12,15 +18,19 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.cli.DataDirectories.Run;
+import io.raftify.client.RaftClient;
 import io.raftify.client.wire.CallRequest;
 import io.raftify.client.wire.ChangeRequest;
 import io.raftify.client.wire.LogRequest;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.RaftServiceGrpc.RaftServiceBlockingStub;
 import io.raftify.client.wire.StatusRequest;
+import io.raftify.client.wire.WatchRequest;
+import io.raftify.client.wire.WatchServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.assertj.core.api.SoftAssertions;
@@ -33,12 +43,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.grpc.client.interceptor.security.BasicAuthenticationInterceptor;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.access.prepost.PostAuthorize;
 import org.springframework.security.access.prepost.PreAuthorize;
+import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
@@ -111,6 +127,74 @@ class SecurityTests {
             expect(Failure.NO_ANSWER, "CSRF", member.run("snapshot", OPERATOR));
             expect(Failure.NO_ANSWER, "rejected the credentials", member.run("snapshot", "--user=operator:wrong"));
             expect(Failure.NO_ANSWER, "--user", member.run("backup", directory.resolve("backup.zip")));
+        }
+    }
+
+    @Test
+    void defaultsRejectAnonymousCommandsQueriesAndStreams() {
+        try (WebMember member = start(List.of(Guarded.class), SECURED)) {
+            expectOfBeanMethods(Status.UNAUTHENTICATED, member, "");
+            expect(
+                    Failure.NO_ANSWER,
+                    "raftify.service.allow-anonymous",
+                    member.run("call", "open", "--service=http://" + member.service()));
+            assertThat(member.context().getBean(Vault.class).opened()).isZero();
+        }
+    }
+
+    @Test
+    void interceptorThatChecksNobodyIsNoRule() {
+        try (WebMember member =
+                start(List.of(Guarded.class, Logging.class), SECURED, "--raftify.service.streams=true")) {
+            expectOfBeanMethods(Status.UNAUTHENTICATED, member, "");
+        }
+    }
+
+    @Test
+    void interceptorThatSetsTheCallerAdmitsIt() {
+        try (WebMember member =
+                start(List.of(Guarded.class, OwnLogin.class), SECURED, "--raftify.service.streams=true")) {
+            expectOfBeanMethods(Status.OK, member, "guest");
+            expectOfBeanMethods(Status.UNAUTHENTICATED, member, "");
+        }
+    }
+
+    @Test
+    void ruleOfTheApplicationDecidesEvenIfItPermitsAll() {
+        try (WebMember member = start(List.of(Guarded.class, PermitAll.class), SECURED)) {
+            expectOfBeanMethods(Status.OK, member, "");
+            expect(Status.UNAUTHENTICATED, member, "", stub -> stub.change(SNAPSHOT));
+        }
+    }
+
+    @Test
+    void anonymousClientsCanBeAllowedWithoutOpeningTheOperations() {
+        try (WebMember member = start(List.of(Guarded.class), SECURED, "--raftify.service.allow-anonymous=true")) {
+            expectOfBeanMethods(Status.OK, member, "");
+            expect(Status.UNAUTHENTICATED, member, "", stub -> stub.call(named("before")));
+            expect(Status.UNAUTHENTICATED, member, "", stub -> stub.change(SNAPSHOT));
+            expect(Status.UNAUTHENTICATED, member, "", stub -> stub.status(StatusRequest.getDefaultInstance()));
+            expect(Status.UNAUTHENTICATED, member, "", stub -> stub.log(LogRequest.getDefaultInstance()));
+        }
+    }
+
+    /** Tries {@code Call}, {@code Query}, {@code Watch} and {@code Invoke}. */
+    private void expectOfBeanMethods(Status expected, WebMember member, String user) {
+        expect(expected, member, user, stub -> stub.call(named("open")));
+        expect(expected, member, user, stub -> stub.query(named("vault.opened")));
+        expect(
+                expected,
+                member,
+                user,
+                stub -> WatchServiceGrpc.newBlockingStub(stub.getChannel())
+                        .watch(WatchRequest.getDefaultInstance())
+                        .next());
+        if (user.isEmpty()) {
+            try (RaftClient client = new RaftClient(
+                    List.of(member.service()), InsecureChannelCredentials.create(), Duration.ofMinutes(1))) {
+                Throwable failure = catchThrowable(() -> client.call("open", "[]"));
+                softly.assertThat(String.valueOf(failure)).contains(expected.isOk() ? "null" : "anonymous calls");
+            }
         }
     }
 
@@ -200,6 +284,19 @@ class SecurityTests {
         @ReplicatedState
         private int count;
 
+        @ReplicatedState
+        private int opened;
+
+        @ReplicatedCommand("open")
+        public void open() {
+            opened++;
+        }
+
+        @ReplicatedQuery
+        public int opened() {
+            return opened;
+        }
+
         @PreAuthorize("hasRole('OPERATOR')")
         @ReplicatedCommand("before")
         public void before() {
@@ -260,6 +357,48 @@ class SecurityTests {
                             .password("{noop}secret")
                             .roles("GUEST")
                             .build());
+        }
+    }
+
+    @GlobalServerInterceptor
+    static class Logging implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            return next.startCall(call, headers);
+        }
+    }
+
+    /** Sets the caller only while the method runs. */
+    @GlobalServerInterceptor
+    static class OwnLogin implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            boolean known = headers.containsKey(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER));
+            return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                @Override
+                public void onHalfClose() {
+                    SecurityContextHolder.getContext()
+                            .setAuthentication(known ? new TestingAuthenticationToken("guest", "", "GUEST") : null);
+                    try {
+                        super.onHalfClose();
+                    } finally {
+                        SecurityContextHolder.clearContext();
+                    }
+                }
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class PermitAll {
+        @Bean
+        @GlobalServerInterceptor
+        AuthenticationProcessInterceptor calls(GrpcSecurity grpc) throws Exception {
+            return grpc.authorizeRequests(calls -> calls.allRequests().permitAll())
+                    .httpBasic(Customizer.withDefaults())
+                    .build();
         }
     }
 

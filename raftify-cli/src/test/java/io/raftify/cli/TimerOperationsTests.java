@@ -51,6 +51,7 @@ class TimerOperationsTests {
     private static final String EXPOSED =
             "--management.endpoints.web.exposure.include=raft,rafttimers,raftconsole,health";
     private static final String WRITABLE = "--management.endpoint.rafttimers.access=unrestricted";
+    private static final String SHOWN = "--management.endpoint.rafttimers.show-values=${shown:always}";
     private static final String OPERATOR = "--user=operator:secret";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ConditionFactory EVENTUALLY = await().atMost(Duration.ofMinutes(1));
@@ -286,11 +287,49 @@ class TimerOperationsTests {
     }
 
     @Test
+    @Tag("extended")
+    void keysAndErrorsAreMaskedByDefault() throws Exception {
+        try (WebMember member = WebMember.start(
+                directory, List.of(Outbox.class, Receiver.class), "--management.endpoints.web.exposure.include=*")) {
+            schedule(member, "send", "customer-7", Duration.ZERO);
+            schedule(member, "send", "customer-8", Duration.ofHours(1));
+            awaitDeadLetters(member, 1);
+
+            for (String view : List.of("rafttimers", "rafttimers/dead", "rafttimers?task=send")) {
+                assertThat(get(member, view).body()).contains("******").doesNotContain("customer", "mailbox");
+            }
+            for (String view : List.of("raft", "raft/log", "health", "raftconsole?part=DATA")) {
+                assertThat(get(member, view).body()).as(view).doesNotContain("customer", "mailbox");
+            }
+            assertThat(member.succeeds("timers", "--dead").out()).contains("rafttimers.show-values");
+            assertThat(member.run("timers", "--key=customer-7").err()).contains("rafttimers.show-values");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void callerWithoutOneOfTheRolesSeesNoKey() {
+        try (WebMember member = start(
+                List.of(SecurityTests.Guarded.class),
+                "--shown=when-authorized",
+                "--management.endpoint.rafttimers.roles=OPERATOR",
+                "--spring.autoconfigure.exclude=")) {
+            schedule(member, "send", "customer-7", Duration.ofHours(1));
+
+            assertThat(rows(member, "timers", OPERATOR).findValuesAsString("key"))
+                    .containsExactly("customer-7");
+            assertThat(rows(member, "timers", "--user=guest:secret").findValuesAsString("key"))
+                    .containsExactly("******");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void anonymousCallerLearnsNoKeyAndOperatorIsAudited() throws Exception {
         try (WebMember member = start(
                 List.of(LockCommandsTests.OpenSecurity.class, InMemoryAuditEventRepository.class),
                 WRITABLE,
+                "--shown=when-authorized",
                 "--spring.autoconfigure.exclude=",
                 "--spring.security.user.name=operator",
                 "--spring.security.user.password=secret")) {
@@ -375,7 +414,13 @@ class TimerOperationsTests {
     @Tag("slow")
     void followerListsAndChangesRowsWhileItHasAQuorum() {
         try (LocalCluster cluster = new LocalCluster(
-                Application.class, directory, FreePorts.find(3), EXPOSED, WRITABLE, "--raftify.read.timeout=10s")) {
+                Application.class,
+                directory,
+                FreePorts.find(3),
+                EXPOSED,
+                WRITABLE,
+                SHOWN,
+                "--raftify.read.timeout=10s")) {
             List<WebMember> members = LocalCluster.IDS.stream()
                     .map(id -> new WebMember(cluster.member(id)))
                     .toList();
@@ -432,7 +477,7 @@ class TimerOperationsTests {
         return WebMember.start(
                 directory.resolve("n1"),
                 sources,
-                Stream.concat(Stream.of(EXPOSED), Stream.of(arguments)).toArray(String[]::new));
+                Stream.concat(Stream.of(EXPOSED, SHOWN), Stream.of(arguments)).toArray(String[]::new));
     }
 
     private static void schedule(WebMember member, String task, String key, Duration delay) {

@@ -36,7 +36,10 @@ class TimersCommandTests {
     @Test
     void listsTheEarliestTimers(@TempDir Path directory) {
         try (WebMember member = WebMember.start(
-                directory, List.of(Reminders.class), "--management.endpoints.web.exposure.include=rafttimers")) {
+                directory,
+                List.of(Reminders.class),
+                "--management.endpoints.web.exposure.include=rafttimers",
+                "--management.endpoint.rafttimers.show-values=always")) {
             Reminders reminders = member.context().getBean(Reminders.class);
             reminders.add("later", Duration.ofHours(2), null);
             reminders.add("two\nlines", Duration.ofHours(1), null);

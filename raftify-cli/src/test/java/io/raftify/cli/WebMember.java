@@ -15,12 +15,26 @@ import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 record WebMember(ConfigurableApplicationContext context) implements AutoCloseable {
 
     static WebMember start(Path dataDir, List<Class<?>> sources, String... arguments) {
-        return new WebMember(new SpringApplicationBuilder(RaftifyTests.Application.class)
+        return new WebMember(application(dataDir, sources)
+                .properties(
+                        "management.endpoint.raft.access=unrestricted",
+                        "management.endpoint.raftbackup.access=read-only")
+                .run(arguments));
+    }
+
+    /** Leaves the access to the endpoints at its defaults. */
+    static WebMember startClosed(Path dataDir, List<Class<?>> sources, String... arguments) {
+        return new WebMember(application(dataDir, sources).run(arguments));
+    }
+
+    private static SpringApplicationBuilder application(Path dataDir, List<Class<?>> sources) {
+        return new SpringApplicationBuilder(RaftifyTests.Application.class)
                 .sources(sources.toArray(Class<?>[]::new))
                 .registerShutdownHook(false)
                 .properties(
                         "server.port=0",
                         "server.shutdown=immediate",
+                        "spring.grpc.server.address=127.0.0.1",
                         "spring.grpc.server.port=0",
                         "raftify.service.enabled=true",
                         "raftify.node-id=n1",
@@ -28,10 +42,7 @@ record WebMember(ConfigurableApplicationContext context) implements AutoCloseabl
                         "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one(),
                         "raftify.proposal.timeout=60s",
                         "raftify.read.timeout=60s",
-                        "management.endpoints.web.exposure.include=raft,raftbackup",
-                        "management.endpoint.raft.access=unrestricted",
-                        "management.endpoint.raftbackup.access=read-only")
-                .run(arguments));
+                        "management.endpoints.web.exposure.include=raft,raftbackup");
     }
 
     String url() {

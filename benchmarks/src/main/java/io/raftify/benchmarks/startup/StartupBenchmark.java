@@ -33,7 +33,6 @@ public final class StartupBenchmark {
     private static final String DEFAULTS =
             "--rounds 3 --jvm -Xmx1g --jvm -XX:TieredStopAtLevel=1 --work benchmarks/target/startup";
 
-
     /** One kind of cache, with the figures of each round. */
     private record Variant(Side calls, List<Double> secondsUntilServing) {}
 

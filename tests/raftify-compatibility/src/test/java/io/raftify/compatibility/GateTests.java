@@ -102,7 +102,13 @@ class GateTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"overload", "-Draftify.test.release.only=latest", "-Draftify.test.round-count=1", "-Draftify.test.seed=x"})
+    @ValueSource(
+            strings = {
+                "overload",
+                "-Draftify.test.release.only=latest",
+                "-Draftify.test.round-count=1",
+                "-Draftify.test.seed=x"
+            })
     void wrongArgumentIsRefusedBeforeAnyPartRuns(String argument) throws Exception {
         assertThat(gate("formats", argument).code()).isEqualTo(2);
         assertThat(project.resolve("calls.txt")).doesNotExist();

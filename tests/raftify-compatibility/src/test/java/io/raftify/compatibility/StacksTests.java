@@ -68,7 +68,10 @@ class StacksTests {
     @Test
     void serviceThatSpringSecurityDoesNotCoverIsNamedUntilItIsClosed() throws Exception {
         StackProcess member = cluster(1).get(0);
-        member.with("--raftify.service.enabled=true", "--spring.grpc.server.port=0");
+        member.with(
+                "--raftify.service.enabled=true",
+                "--spring.grpc.server.port=0",
+                "--raftify.service.allow-anonymous=true");
 
         member.start(Stacks.jarOf("security"));
         member.awaitResult();

@@ -123,7 +123,6 @@ final class NativeLibrary {
         ClassLoader original = thread.getContextClassLoader();
         thread.setContextClassLoader(NativeLibrary.class.getClassLoader());
         try {
-            UnsafeAccess.avoidIfDenied();
             org.lmdbjava.Meta.version();
             loaded = true;
         } catch (LinkageError e) {
@@ -147,8 +146,7 @@ final class NativeLibrary {
         if (accessDenied) {
             return "This JVM denies native access. Start it with --enable-native-access=ALL-UNNAMED.";
         }
-        return UnsafeAccess.advice()
-                + "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
+        return "Set -Djava.io.tmpdir (and -Dlmdbjava.extract.dir, if used) to a writable directory"
                 + " that is not mounted noexec. On a platform without a bundled library, install LMDB 0.9"
                 + " and set -Dlmdbjava.native.lib to its path.";
     }

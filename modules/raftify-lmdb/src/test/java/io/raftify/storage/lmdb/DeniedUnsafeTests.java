@@ -13,18 +13,15 @@ import io.raftify.testing.QuickStart;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a member in a JVM that denies memory access through {@code sun.misc.Unsafe}, which JEP 498 plans as the default. */
 @NullMarked
 @Tag("extended")
-@EnabledForJreRange(minVersion = 23)
 class DeniedUnsafeTests {
 
     private static final String WROTE = "The member has written its tables";
@@ -37,17 +34,9 @@ class DeniedUnsafeTests {
         assertThat(run()).contains(WROTE);
     }
 
-    @Test
-    void failureNamesTheFlagIfJffiIsToldToUseUnsafe() throws Exception {
-        assertThat(run("-Djffi.unsafe.disabled=false"))
-                .contains("--sun-misc-unsafe-memory-access=allow")
-                .doesNotContain(WROTE);
-    }
-
-    private String run(String... options) throws Exception {
-        List<String> all = new ArrayList<>(QuickStart.options("--sun-misc-unsafe-memory-access=deny"));
-        all.addAll(List.of(options));
-        return Processes.run(Processes.java(all, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3))
+    private String run() throws Exception {
+        List<String> options = QuickStart.options("--sun-misc-unsafe-memory-access=deny");
+        return Processes.run(Processes.java(options, Member.class, List.of(root.resolve("n1"))), Duration.ofMinutes(3))
                 .output();
     }
 

@@ -67,6 +67,9 @@ public final class ReplayCheck {
     private boolean codeChanged;
     private boolean warnedOfResult;
 
+    /** Whether any field has a digest; null until that is needed. */
+    private @Nullable Boolean hasDigests;
+
     /** Reads a recorded state into the current types. */
     @FunctionalInterface
     public interface CopyReader {
@@ -210,6 +213,24 @@ public final class ReplayCheck {
         return suspects.isEmpty() && unchecked.isEmpty();
     }
 
+    /**
+     * Whether edited code has just replayed a command whose effect no digest of the record covers. That is false if no field can have a
+     * digest, and if the edit may fix a command that has never finished. The earlier code could not continue then.
+     */
+    boolean cannotVerify(long index) {
+        Map.Entry<Long, Map<FieldForm, Long>> last = digests.lastEntry();
+        boolean covered = last != null && last.getKey() >= index;
+        return codeChanged && index <= lastIndex && !covered && !record.hasUnfinishedCommand() && hasDigests();
+    }
+
+    private boolean hasDigests() {
+        if (hasDigests == null) {
+            hasDigests =
+                    state.capture().digests().values().stream().anyMatch(digest -> StateDigests.shortened(digest) != 0);
+        }
+        return hasDigests;
+    }
+
     /** Whether other code wrote the record of the current entry. */
     boolean isOfOtherCode() {
         return codeChanged;
@@ -315,9 +336,7 @@ public final class ReplayCheck {
                 + (suspects.isEmpty()
                         ? "the data in " + unchecked
                         : "the effect of the last calls of " + String.join(", ", suspects))
-                + ". If a command changed its behavior, check that data. A member without peers can still go back: end this process with kill -9"
-                + " (a graceful stop would snapshot the result), start the previous version and stop it gracefully before you deploy again."
-                + " To accept the result, restart this member.";
+                + ". If a command changed its behavior, check that data. To end this warning, restart this member.";
         log.warn("{}", warning);
         return warning;
     }

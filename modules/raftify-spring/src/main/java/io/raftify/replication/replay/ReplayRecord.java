@@ -186,6 +186,10 @@ public final class ReplayRecord implements AutoCloseable {
         return unfinished == index;
     }
 
+    boolean hasUnfinishedCommand() {
+        return unfinished > 0;
+    }
+
     private void forgetUnfinished() {
         if (unfinished != 0) {
             unfinished = 0;

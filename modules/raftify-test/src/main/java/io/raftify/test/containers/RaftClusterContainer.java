@@ -20,7 +20,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /**
  * A cluster in containers of an application's image, without TLS. With {@code @ServiceConnection}, the application under test is its
- * client. Not thread-safe.
+ * client. The members admit anonymous clients and operators, unless a rule of the application denies them. Not thread-safe.
  *
  * <p>Inherited settings, such as {@code withEnv} and {@code withExposedPorts}, apply to every member. Inherited methods that inspect a
  * container see only the newest, so use those of the {@link #nodes()}.
@@ -71,6 +71,8 @@ public final class RaftClusterContainer extends GenericContainer<RaftClusterCont
         addEnv("RAFTIFY_TRANSPORT_ALLOW_INSECURE", "true");
         addEnv("RAFTIFY_TRANSPORT_SSL_BUNDLE", "");
         addEnv("RAFTIFY_SERVICE_ENABLED", "true");
+        addEnv("RAFTIFY_SERVICE_ALLOW_ANONYMOUS", "true");
+        addEnv("RAFTIFY_SECURITY_ALLOW_ANONYMOUS", "true");
         addEnv("SPRING_GRPC_SERVER_ADDRESS", "0.0.0.0");
         addEnv("SPRING_GRPC_SERVER_PORT", String.valueOf(RaftContainerNode.GRPC_PORT));
         addEnv("SPRING_GRPC_SERVER_SSL_ENABLED", "false");

@@ -75,7 +75,8 @@ class AgreementSimulationTests {
     }
 
     private static void simulate(int runs) {
-        System.out.println("AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.test.round-count=" + runs);
+        System.out.println(
+                "AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.test.round-count=" + runs);
         Simulation simulation = new Simulation();
         Simulation.Failure failure = simulation.runInParallel(SEED, runs);
         if (failure != null) {

@@ -2,12 +2,13 @@ package io.raftify.service;
 
 import io.grpc.Server;
 import io.raftify.check.AdvisoryCheck;
+import io.raftify.check.SecurityBeans;
+import io.raftify.node.InvalidSettingException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -15,15 +16,14 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
-import org.springframework.core.env.Environment;
 
 /**
- * Warns if other hosts can call the gRPC service without any check. The rules of Spring Security for HTTP do not cover a native gRPC
- * server, and neither does {@code server.address}.
+ * Fails the start of an application without Spring Security if other hosts can call the gRPC service without any check. If the
+ * application allows that, the operators' methods stay closed. {@code server.address} does not apply to a native gRPC server.
  */
-final class OpenServiceWarning implements SmartApplicationListener {
+final class OpenServiceCheck implements SmartApplicationListener {
 
-    private static final Logger log = LoggerFactory.getLogger(OpenServiceWarning.class);
+    private static final String ANONYMOUS_OPERATORS = "raftify.security.allow-anonymous";
 
     /** Spring gRPC is optional, so its event is recognized by this name. */
     private static final String SERVER_STARTED = "GrpcServerStartedEvent";
@@ -40,13 +40,33 @@ final class OpenServiceWarning implements SmartApplicationListener {
             "org.springframework.grpc.server.security.SecurityContextServerInterceptor");
 
     private final ApplicationContext context;
-    private final Environment environment;
     private final UnaryRules rules;
+    private final ClientCertificates certificates;
+    private final boolean applies;
+    private final boolean anonymousOperators;
+    private volatile boolean open;
+    private volatile boolean checked;
 
-    OpenServiceWarning(ApplicationContext context, UnaryRules rules) {
+    OpenServiceCheck(ApplicationContext context, UnaryRules rules) {
         this.context = context;
-        this.environment = context.getEnvironment();
         this.rules = rules;
+        this.certificates = new ClientCertificates(context.getEnvironment());
+        this.applies = !SecurityBeans.existIn(context);
+        this.anonymousOperators = context.getEnvironment().getProperty(ANONYMOUS_OPERATORS, Boolean.class, false);
+    }
+
+    /** Returns why a call of an operators' method is refused, or null. */
+    @Nullable String operatorRejection() {
+        // A server accepts calls shortly before it is checked.
+        boolean mayBeOpen = open || (applies && !checked && LoginCheck.allowsAnonymous(context));
+        if (!mayBeOpen || anonymousOperators) {
+            return null;
+        }
+        return "Cluster operations are refused, because other hosts can reach the gRPC server and nothing checks who calls. "
+                + LoginCheck.ALLOW_ANONYMOUS
+                + " opens only commands, queries and events. Require client certificates, or"
+                + " use Spring Security. If something else admits only operators, set " + ANONYMOUS_OPERATORS
+                + "=true.";
     }
 
     @Override
@@ -56,13 +76,13 @@ final class OpenServiceWarning implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
-        AdvisoryCheck.run("the access to the gRPC service", () -> check(event));
-    }
-
-    private void check(ApplicationEvent event) {
+        if (!applies) {
+            return;
+        }
         if (event instanceof ContextRefreshedEvent refreshed) {
-            if (context.equals(refreshed.getApplicationContext()) && rules.hasGrpcServlet()) {
+            if (context.equals(refreshed.getApplicationContext())) {
                 checkServlet();
+                checked = true;
             }
         } else if (new BeanWrapperImpl(event).getPropertyValue("server") instanceof Server server) {
             checkNativeServer(server);
@@ -70,17 +90,12 @@ final class OpenServiceWarning implements SmartApplicationListener {
     }
 
     private void checkNativeServer(Server server) {
-        // With secure=false, the server accepts any certificate.
-        boolean requiresCertificates = usesTls("spring.grpc.server.ssl.")
-                && environment.containsProperty("spring.grpc.server.ssl.bundle")
-                && is("spring.grpc.server.ssl.client-auth", "require")
-                && environment.getProperty("spring.grpc.server.ssl.secure", Boolean.class, true);
         boolean reachable = server.getListenSockets().stream()
                 .anyMatch(socket -> socket instanceof InetSocketAddress inet && !isLoopback(inet.getAddress()));
-        if (reachable && !requiresCertificates && !mayDenyCalls()) {
+        if (reachable && !certificates.areRequiredByNativeServer() && !mayDenyCalls()) {
             // In Spring gRPC's own starter for Spring Boot 4.0, an address replaces the port too.
             boolean ownStarter = String.valueOf(SpringBootVersion.getVersion()).startsWith("4.0.");
-            warn(
+            foundOpen(
                     "the gRPC server on port " + server.getPort(),
                     ownStarter ? "spring.grpc.server.host=127.0.0.1" : "spring.grpc.server.address=127.0.0.1",
                     "spring.grpc.server.ssl.bundle=<your bundle> and spring.grpc.server.ssl.client-auth=require,"
@@ -89,25 +104,21 @@ final class OpenServiceWarning implements SmartApplicationListener {
     }
 
     private void checkServlet() {
-        boolean requiresCertificates = usesTls("server.ssl.") && is("server.ssl.client-auth", "need");
-        boolean reachable = !isLoopback(Binder.get(environment)
+        // Spring Boot's servlet is found first. Only the search for another one creates the application's lazy beans.
+        AtomicBoolean servlet = new AtomicBoolean();
+        AdvisoryCheck.run("the servlets for the gRPC service", () -> servlet.set(rules.hasGrpcServlet()));
+        if (!servlet.get()) {
+            return;
+        }
+        boolean reachable = !isLoopback(Binder.get(context.getEnvironment())
                 .bind("server.address", InetAddress.class)
                 .orElse(null));
-        boolean filtered = context.containsBean("springSecurityFilterChain");
-        if (reachable && !requiresCertificates && !filtered && !mayDenyCalls()) {
-            warn(
+        if (reachable && !certificates.areRequiredByWebServer() && !mayDenyCalls()) {
+            foundOpen(
                     "the web server",
                     "server.address=127.0.0.1",
                     "server.ssl.bundle=<your bundle> and server.ssl.client-auth=need");
         }
-    }
-
-    private boolean usesTls(String prefix) {
-        return environment.getProperty(prefix + "enabled", Boolean.class, true);
-    }
-
-    private boolean is(String property, String value) {
-        return environment.getProperty(property, "").strip().equalsIgnoreCase(value);
     }
 
     private static boolean isLoopback(@Nullable InetAddress address) {
@@ -120,13 +131,17 @@ final class OpenServiceWarning implements SmartApplicationListener {
                 .anyMatch(name -> DENY_NOTHING.stream().noneMatch(name::startsWith));
     }
 
-    private static void warn(String server, String forThisHost, String forOtherHosts) {
-        log.warn(
-                "Anybody who can reach {} can call every command and query that has no method security. That server accepts other"
-                        + " hosts, requires no client certificate, and has no interceptor that could deny a call. If all clients run"
-                        + " on this host, set {}. Otherwise set {}. See docs/clients.md#security.",
-                server,
-                forThisHost,
-                forOtherHosts);
+    private void foundOpen(String server, String forThisHost, String forOtherHosts) {
+        open = true;
+        if (!LoginCheck.allowsAnonymous(context)) {
+            throw new InvalidSettingException(
+                    "raftify.service.enabled",
+                    "Anybody who can reach " + server
+                            + " could call every command and query. That server accepts other hosts,"
+                            + " requires no client certificate, and has no global interceptor that could deny a call. If all"
+                            + " clients run on this host, set " + forThisHost + ". Otherwise set " + forOtherHosts
+                            + ". If something else protects the port, such as a service mesh, set "
+                            + LoginCheck.ALLOW_ANONYMOUS + "=true. See docs/clients.md#security.");
+        }
     }
 }
