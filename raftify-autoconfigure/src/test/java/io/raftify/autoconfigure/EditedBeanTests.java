@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
@@ -181,14 +182,14 @@ class EditedBeanTests {
     }
 
     @Test
-    void memoryStoreOverExistingDataWarnsAndLeavesItIntact(CapturedOutput output) {
+    void memoryStoreOverExistingDataIsRefusedAndLeavesItIntact() {
         addPens(start(Original.class));
         stop();
 
-        start(Original.class, "raftify.storage.type=memory");
-        stop();
+        assertThatException()
+                .isThrownBy(() -> start(Original.class, "raftify.storage.type=memory"))
+                .withStackTraceContaining("holds the data of a member");
 
-        assertThat(output).contains("ignores the data in");
         assertThat(start(Original.class).available("pen")).isEqualTo(505);
     }
 

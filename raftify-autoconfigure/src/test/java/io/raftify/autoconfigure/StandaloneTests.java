@@ -1,6 +1,7 @@
 package io.raftify.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.annotation.ReplicatedCommand;
@@ -61,6 +62,24 @@ class StandaloneTests {
     @Test
     void deployedApplicationWithoutConfigurationFailsAndShowsTheLine() {
         assertThat(FailedStart.of(App.class).getAction()).contains("raftify.standalone=true");
+    }
+
+    @Test
+    void cloudPlatformNeedsADataDirectoryUnlessTheStoreIsInMemory() {
+        SpringApplicationBuilder pod = new SpringApplicationBuilder(App.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties(
+                        "raftify.standalone=true",
+                        "raftify.determinism.check=warn",
+                        "spring.main.cloud-platform=kubernetes");
+
+        assertThatException()
+                .isThrownBy(() -> pod.build().run())
+                .withStackTraceContaining("would be lost with the container");
+
+        pod.build().run("--raftify.data-dir=" + directory).close();
+        pod.build().run("--raftify.storage.type=memory").close();
     }
 
     @Test
