@@ -91,8 +91,8 @@ class SavingRulesTests {
         int limit = 4;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-            return size() > limit;
+        public @Nullable String put(String key, String value) {
+            return size() < limit ? super.put(key, value) : null;
         }
     }
 

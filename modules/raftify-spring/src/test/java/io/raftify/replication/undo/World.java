@@ -224,7 +224,19 @@ class World {
     final Map<String, List<Account>> multiValue = new LinkedMultiValueMap<>();
 
     @ReplicatedState
-    final Map<String, Account> evicting = new Shapes.EvictingMap<>();
+    int insertions;
+
+    /** Its callback changes other state, and its limit rises and falls. */
+    @ReplicatedState
+    final Map<String, Account> evicting = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Account> eldest) {
+            insertions++;
+            return size() > 1 + insertions % 5;
+        }
+    };
 
     @ReplicatedState
     final Map<String, Account> wrappedEvicting = Collections.synchronizedMap(new Shapes.EvictingMap<>());

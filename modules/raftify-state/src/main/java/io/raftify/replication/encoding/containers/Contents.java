@@ -56,6 +56,9 @@ public final class Contents {
     /** Puts them in the place of what is there. */
     @SuppressWarnings("unchecked")
     public static void replace(Object container, @Nullable Object[] contents) {
+        if (EvictingMaps.replace(container, contents)) {
+            return;
+        }
         if (container instanceof Object[] array) {
             System.arraycopy(contents, 0, array, 0, contents.length);
         } else if (container instanceof Map<?, ?>) {
