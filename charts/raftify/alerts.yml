@@ -281,6 +281,15 @@ groups:
           summary: "The task {{ $labels.task }} of {{ $labels.job }} has dead letters, which wait for an operator."
           runbook_url: docs/troubleshooting.md#a-task-has-dead-letters
 
+      - alert: RaftifyJournalStopped
+        expr: max by (namespace, job, journal) (raftify_journal_mismatch) > 0 or min by (namespace, job, journal) (raftify_journal_oldest_age_seconds) > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The journal {{ $labels.journal }} of {{ $labels.job }} does not match its receiver, or is more than five minutes behind."
+          runbook_url: docs/troubleshooting.md#a-journal-has-stopped
+
       - alert: RaftifyEffectsStuck
         expr: raftify_timers_stuck > 0
         for: 5m

@@ -531,6 +531,25 @@ tests:
           - labels: '{alertname="RaftifyDeadLetters",job="shop"}'
             value: 1
 
+  - name: RaftifyJournalStopped
+    interval: 1m
+    input_series:
+      - series: 'raftify_journal_mismatch{job="shop",instance="a",journal="audit"}'
+        values: 0x29 1x30
+      - series: 'raftify_journal_oldest_age_seconds{job="shop",instance="a",journal="postings"}'
+        values: 2x29 60+60x30
+      - series: 'raftify_journal_oldest_age_seconds{job="shop",instance="b",journal="postings"}'
+        values: 900x60
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - labels: '{alertname="RaftifyJournalStopped",job="shop"}'
+            value: 2
+
   - name: RaftifyEffectsStuck
     interval: 1m
     input_series:

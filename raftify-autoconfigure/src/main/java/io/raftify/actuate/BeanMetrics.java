@@ -2,6 +2,7 @@ package io.raftify.actuate;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,28 @@ public final class BeanMetrics {
                     .description("The serialized size of the stored map's keys and values")
                     .baseUnit("bytes")
                     .tag("map", map)
+                    .register(registry);
+        }
+    }
+
+    /** Registers the series of all journals. */
+    public void registerJournals(Supplier<List<JournalDescriptor>> journals) {
+        for (JournalDescriptor journal : journals.get()) {
+            Supplier<JournalDescriptor> now = () -> journals.get().stream()
+                    .filter(each -> each.name().equals(journal.name()))
+                    .findFirst()
+                    .orElseThrow();
+            Gauge.builder("raftify.journal.unsent", () -> now.get().unsent())
+                    .description("Entries that the journal's receiver lacks")
+                    .tag("journal", journal.name())
+                    .register(registry);
+            TimeGauge.builder("raftify.journal.oldest.age", () -> now.get().oldestMillis(), TimeUnit.MILLISECONDS)
+                    .description("The age of the oldest entry that the journal's receiver lacks")
+                    .tag("journal", journal.name())
+                    .register(registry);
+            Gauge.builder("raftify.journal.mismatch", () -> now.get().mismatch() ? 1 : 0)
+                    .description("1 on the leader if the journal's receiver cannot continue with its history")
+                    .tag("journal", journal.name())
                     .register(registry);
         }
     }

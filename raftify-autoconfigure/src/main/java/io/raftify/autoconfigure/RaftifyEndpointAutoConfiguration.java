@@ -84,7 +84,8 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnBean(RaftEndpoint.class)
     @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
     RaftEndpointWebExtension raftEndpointWebExtension(RaftEndpoint endpoint, BeanStatistics statistics) {
-        return new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
+        return new RaftEndpointWebExtension(
+                endpoint, statistics::mapEntries, statistics::mapBytes, new JournalDescriptors(statistics));
     }
 
     @Bean

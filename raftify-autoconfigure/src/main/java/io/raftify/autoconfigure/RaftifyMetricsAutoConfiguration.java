@@ -133,6 +133,7 @@ public final class RaftifyMetricsAutoConfiguration {
             } else {
                 beanMetrics.register(statistics.queries(), statistics::stateSizes);
                 beanMetrics.registerMaps(statistics::mapEntries, statistics::mapBytes);
+                beanMetrics.registerJournals(new JournalDescriptors(statistics));
             }
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {

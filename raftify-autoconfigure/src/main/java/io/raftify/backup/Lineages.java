@@ -86,7 +86,7 @@ final class Lineages {
     /**
      * The newest backup of each cluster that came after a backup: it descends from the backup's cluster, or is unrelated and wrote later.
      *
-     * @param named null for a file that has no scheduled backup's name. Any restored cluster may then have begun from it
+     * @param named null for a file that does not name its cluster. Any restored cluster may then have begun from it
      */
     List<StoredBackup> laterThan(@Nullable StoredBackup named) {
         return notAbandoned().stream()

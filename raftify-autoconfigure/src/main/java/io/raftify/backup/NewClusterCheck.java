@@ -1,6 +1,7 @@
 package io.raftify.backup;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,8 +40,13 @@ record NewClusterCheck(BackupStore store, String clusterName, Set<String> abando
     /** Throws if a cluster that came after this backup has backups of its own. */
     void checkRestore(String name) throws IOException {
         Lineages lineages = lineages();
-        List<StoredBackup> later =
-                lineages.laterThan(StoredBackup.parse(name, Map.of()).orElse(null));
+        StoredBackup named = StoredBackup.parse(name, Map.of()).orElse(null);
+        List<StoredBackup> later;
+        try {
+            later = lineages.laterThan(named != null ? named : BackupNote.read(store, name));
+        } catch (NoSuchFileException missing) {
+            return; // The download explains that.
+        }
         if (!later.isEmpty()) {
             List<StoredBackup> newest =
                     lineages.newest().stream().filter(later::contains).toList();

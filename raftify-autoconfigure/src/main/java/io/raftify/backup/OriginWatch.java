@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * compete and hides none. Used by one thread at a time.
  */
 final class OriginWatch {
-
-    private static final Pattern NOTE = Pattern.compile("(?s)up to entry (\\d{1,18}),.*\nCluster id: ([\\w-]+)\n");
 
     private final RaftNode node;
 
@@ -40,8 +36,8 @@ final class OriginWatch {
             return;
         }
         note = file;
-        Matcher about = NOTE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        restored = about.find() ? new Origin(about.group(2), Long.parseLong(about.group(1))) : null;
+        StoredBackup about = BackupNote.parse("", Files.readString(file, StandardCharsets.ISO_8859_1));
+        restored = about != null ? new Origin(about.clusterId(), about.index()) : null;
         // The name also counts entries without a command, and a backup of preview 4 has its cluster id nowhere else.
         Path name = dataDir.resolve(DataLayout.PENDING_RESTORE).resolve(DataLayout.PENDING_BACKUP_NAME);
         StoredBackup named = Files.exists(name)

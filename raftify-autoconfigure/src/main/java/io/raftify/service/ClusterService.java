@@ -50,7 +50,8 @@ final class ClusterService extends BeanService {
             OpenServiceCheck server) {
         super(calls, streams);
         this.endpoint = endpoint;
-        this.status = new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes);
+        // The gRPC message has no field for journals.
+        this.status = new RaftEndpointWebExtension(endpoint, statistics::mapEntries, statistics::mapBytes, List::of);
         this.open = access == Access.UNRESTRICTED;
         this.operators = operators;
         this.server = server;

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.raftify.check.SecurityBeans;
 import io.raftify.client.wire.RaftServiceGrpc;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -33,9 +34,12 @@ final class LoginCheck implements ServerInterceptor {
     /** Decided at the first call, when all beans exist. */
     private final Supplier<Boolean> needed;
 
+    private final Supplier<@Nullable OpenServiceCheck> openService;
+
     LoginCheck(ApplicationContext context, UnaryRules rules) {
         this.certificates = new ClientCertificates(context.getEnvironment());
         this.needed = SingletonSupplier.of(() -> isNeeded(context, rules));
+        this.openService = SingletonSupplier.of(context.getBeanProvider(OpenServiceCheck.class)::getIfAvailable);
     }
 
     private boolean isNeeded(ApplicationContext context, UnaryRules rules) {
@@ -56,6 +60,12 @@ final class LoginCheck implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        OpenServiceCheck server = openService.get();
+        Status refusal = server != null && callsBean(call) ? server.clientRefusal() : null;
+        if (refusal != null) {
+            call.close(refusal, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         ServerCall.Listener<Q> listener = next.startCall(call, headers);
         if (!callsBean(call) || !needed.get() || certificates.wasShown(call.getAttributes())) {
             return listener;

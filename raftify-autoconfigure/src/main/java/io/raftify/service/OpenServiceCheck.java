@@ -1,6 +1,7 @@
 package io.raftify.service;
 
 import io.grpc.Server;
+import io.grpc.Status;
 import io.raftify.check.AdvisoryCheck;
 import io.raftify.check.SecurityBeans;
 import io.raftify.node.InvalidSettingException;
@@ -43,6 +44,7 @@ final class OpenServiceCheck implements SmartApplicationListener {
     private final UnaryRules rules;
     private final ClientCertificates certificates;
     private final boolean applies;
+    private final boolean anonymousClients;
     private final boolean anonymousOperators;
     private volatile boolean open;
     private volatile boolean checked;
@@ -52,13 +54,14 @@ final class OpenServiceCheck implements SmartApplicationListener {
         this.rules = rules;
         this.certificates = new ClientCertificates(context.getEnvironment());
         this.applies = !SecurityBeans.existIn(context);
+        this.anonymousClients = LoginCheck.allowsAnonymous(context);
         this.anonymousOperators = context.getEnvironment().getProperty(ANONYMOUS_OPERATORS, Boolean.class, false);
     }
 
     /** Returns why a call of an operators' method is refused, or null. */
     @Nullable String operatorRejection() {
         // A server accepts calls shortly before it is checked.
-        boolean mayBeOpen = open || (applies && !checked && LoginCheck.allowsAnonymous(context));
+        boolean mayBeOpen = open || (applies && !checked && anonymousClients);
         if (!mayBeOpen || anonymousOperators) {
             return null;
         }
@@ -67,6 +70,23 @@ final class OpenServiceCheck implements SmartApplicationListener {
                 + " opens only commands, queries and events. Require client certificates, or"
                 + " use Spring Security. If something else admits only operators, set " + ANONYMOUS_OPERATORS
                 + "=true.";
+    }
+
+    /** Returns why a command or a query is refused, or null. An application's error handler for events may have hidden the failure. */
+    @Nullable Status clientRefusal() {
+        if (!applies || anonymousClients || (checked && !open)) {
+            return null;
+        }
+        return open
+                ? Status.UNAUTHENTICATED.withDescription(
+                        "The member refuses all calls, because its gRPC server is open to other hosts. See its log.")
+                : Status.UNAVAILABLE.withDescription("The member is starting.");
+    }
+
+    /** On another thread, an exception would not fail the start. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
     }
 
     @Override
@@ -101,6 +121,7 @@ final class OpenServiceCheck implements SmartApplicationListener {
                     "spring.grpc.server.ssl.bundle=<your bundle> and spring.grpc.server.ssl.client-auth=require,"
                             + " and do not set spring.grpc.server.ssl.secure=false");
         }
+        checked = true;
     }
 
     private void checkServlet() {
@@ -133,7 +154,7 @@ final class OpenServiceCheck implements SmartApplicationListener {
 
     private void foundOpen(String server, String forThisHost, String forOtherHosts) {
         open = true;
-        if (!LoginCheck.allowsAnonymous(context)) {
+        if (!anonymousClients) {
             throw new InvalidSettingException(
                     "raftify.service.enabled",
                     "Anybody who can reach " + server

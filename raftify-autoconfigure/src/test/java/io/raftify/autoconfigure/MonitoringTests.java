@@ -342,7 +342,7 @@ class MonitoringTests {
     }
 
     @Test
-    void restoredMemberHasAWarningUntilItIsRecovered(@TempDir Path directory) throws IOException {
+    void restoredMemberHasAWarningUntilItIsRecoveredAndResumed(@TempDir Path directory) throws IOException {
         notes.add("restored", "text");
         RaftNode source = members.bean("n1", RaftNode.class);
         source.snapshot().join();
@@ -359,6 +359,15 @@ class MonitoringTests {
             awaitGauges(meters, Map.of("warnings", 1));
 
             restored.bean("n1", RaftNode.class).recover().join();
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> assertThat(restored.bean("n1", RaftNode.class).warnings())
+                                    .containsOnlyKeys("paused"));
+            awaitGauges(meters, Map.of("warnings", 1, "ready", 0));
+
+            restored.bean("n1", RaftNode.class)
+                    .resume(false, Duration.ofMinutes(1))
+                    .join();
             awaitGauges(meters, Map.of("warnings", 0, "ready", 1));
         }
     }

@@ -87,18 +87,24 @@ class RemovedPropertiesTests {
         "RAFTIFY_PROPOSAL_GIVEUPAFTER, 0s"
     })
     void valueOfTodaysBehaviorIsAnUnknownProperty(String name, String value, CapturedOutput output) {
-        boot(environment(name, value), NO_MEMBER).close();
         plainSpring(environment(name, value)).close();
 
-        assertThat(output).contains("unknown and ignored");
+        if (name.startsWith("RAFTIFY_")) {
+            boot(environment(name, value), NO_MEMBER).close();
+            assertThat(output).contains("unknown and ignored");
+        } else {
+            assertThatThrownBy(() -> boot(environment(name, value), NO_MEMBER))
+                    .hasStackTraceContaining("only repeats the default behavior");
+        }
     }
 
     @Test
-    void onlyTheValueWithTheHighestPrecedenceCounts(CapturedOutput output) {
-        boot(environment("RAFTIFY_PROPOSAL_GIVEUPAFTER", "2m"), NO_MEMBER, "--raftify.proposal.give-up-after=0")
-                .close();
-
-        assertThat(output).contains("unknown and ignored");
+    void onlyTheValueWithTheHighestPrecedenceCounts() {
+        assertThatThrownBy(() -> boot(
+                        environment("RAFTIFY_PROPOSAL_GIVEUPAFTER", "2m"),
+                        NO_MEMBER,
+                        "--raftify.proposal.give-up-after=0"))
+                .hasStackTraceContaining("only repeats the default behavior");
     }
 
     @ParameterizedTest

@@ -65,6 +65,16 @@ class StandaloneTests {
     }
 
     @Test
+    void memoryStoreIsRefusedBesideDataWhosePathNeedsNormalizing() {
+        String quoted = "data-dir=\"" + directory + "\"";
+        start(App.class, "standalone=true", quoted).close();
+
+        assertThatException()
+                .isThrownBy(() -> start(App.class, "standalone=true", quoted, "storage.type=memory"))
+                .withStackTraceContaining("holds the data of a member");
+    }
+
+    @Test
     void cloudPlatformNeedsADataDirectoryUnlessTheStoreIsInMemory() {
         SpringApplicationBuilder pod = new SpringApplicationBuilder(App.class)
                 .web(WebApplicationType.NONE)

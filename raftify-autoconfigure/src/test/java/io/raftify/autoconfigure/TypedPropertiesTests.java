@@ -123,6 +123,17 @@ class TypedPropertiesTests {
         client.member: 'b:2'        | 'raftify.client.member'    | 'raftify.client.members'
         cluster.node-id: n1         | 'raftify.cluster.node-id'  | 'raftify.node-id'
         service.enable: true        | 'raftify.service.enable'   | 'raftify.service.enabled'
+        backup.locaton: s3://b      | 'raftify.backup.locaton'   | 'raftify.backup.location'
+        """)
+    void unknownKeyFailsTheStartAndNamesTheNearest(String yaml, String subject, String nearest) {
+        assertThatThrownBy(() -> settings(yaml))
+                .hasStackTraceContaining(subject)
+                .hasStackTraceContaining(nearest);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        coordination.enabled: true  | 'raftify.coordination.enabled' | unknown and ignored
         service.enabled: 'yes'      | 'raftify.service.enabled'  | exactly true or false
         proposal.timeout: 5         | 'raftify.proposal.timeout' | means 5 milliseconds
         snapshot.bytes: 64          | 'raftify.snapshot.bytes'   | means 64 bytes
@@ -136,9 +147,10 @@ class TypedPropertiesTests {
     }
 
     @Test
-    void valueInPlaceOfASectionNamesTheProperty(CapturedOutput output) {
-        assertThatThrownBy(() -> settings("storage: memory")).hasStackTraceContaining("'raftify.storage'");
-        assertThat(output).contains("nearest known property is 'raftify.storage.type'");
+    void valueInPlaceOfASectionNamesTheProperty() {
+        assertThatThrownBy(() -> settings("storage: memory"))
+                .hasStackTraceContaining("'raftify.storage'")
+                .hasStackTraceContaining("nearest known property is 'raftify.storage.type'");
     }
 
     @Test
@@ -279,15 +291,10 @@ class TypedPropertiesTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"backup", "format", "monitoring", "repair", "replay", "state", "storage.lmdb"})
-    void plainValueOfAnOptionalSectionIsAnUnknownProperty(String key, CapturedOutput output) {
-        try (ConfigurableApplicationContext context = context(key + ": mine")) {
-            assertThat(context.getBean(RaftNodeSettings.class).nodeId()).isEqualTo("n1");
-            assertThat(context.getBean(FormatProperties.class).maxLevel()).isNull();
-            assertThat(context.getBean(MonitoringProperties.class).slowCallThreshold())
-                    .hasSeconds(1);
-            assertThat(context.getEnvironment().getProperty("raftify." + key)).isEqualTo("mine");
-        }
-        assertThat(output).contains("'raftify." + key + "'", "unknown and ignored");
+    void plainValueOfAnOptionalSectionIsAnUnknownProperty(String key) {
+        assertThatThrownBy(() -> settings(key + ": mine"))
+                .hasStackTraceContaining("'raftify." + key + "'")
+                .hasStackTraceContaining("is unknown");
     }
 
     @Test

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.FileSystemUtils;
 
 /** All members crash under load, with a state that is too large for frequent digests. They return with an edited void command. */
 @NullMarked
@@ -117,6 +118,29 @@ class UnverifiedReplayTests {
 
             start(members, Large.class);
 
+            assertAvailable(members, lastAnswered, 500);
+        }
+    }
+
+    @Test
+    void onlyMemberWaitsIfAPowerFailureHasTakenTheEndOfItsRecord(@TempDir Path synced) throws Exception {
+        try (Members members = members(1)) {
+            Path record = directory.resolve("n1/replay");
+            start(members, Large.class);
+            members.bean("n1", Large.class).fill(100_000);
+            members.stop("n1");
+            start(members, Large.class);
+            FileSystemUtils.copyRecursively(record, synced);
+            String lastAnswered = crashWhileSetting(members);
+            FileSystemUtils.deleteRecursively(record);
+            FileSystemUtils.copyRecursively(synced, record);
+
+            start(members, LargeAndCapping.class);
+            awaitAcceptance(members);
+            assertServesNothing(members, lastAnswered);
+            members.stop("n1");
+
+            start(members, Large.class);
             assertAvailable(members, lastAnswered, 500);
         }
     }

@@ -1,6 +1,7 @@
 package io.raftify.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -12,6 +13,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.raftify.client.RaftClient;
 import io.raftify.client.wire.RaftServiceGrpc;
 import io.raftify.client.wire.StatusRequest;
 import io.raftify.member.FreePorts;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -44,8 +47,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.scheduling.support.TaskUtils;
 import org.springframework.security.authentication.DefaultAuthenticationEventPublisher;
 
 /** Each member has no replicated bean, so its open port offers nothing. */
@@ -76,6 +82,24 @@ class OpenServiceCheckTests {
 
     @GlobalServerInterceptor
     static class GlobalInterceptor extends OwnInterceptor {}
+
+    static class AsynchronousEvents {
+        @Bean
+        SimpleApplicationEventMulticaster applicationEventMulticaster() {
+            SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+            events.setTaskExecutor(new SimpleAsyncTaskExecutor());
+            return events;
+        }
+    }
+
+    static class IgnoredListenerErrors {
+        @Bean
+        SimpleApplicationEventMulticaster applicationEventMulticaster() {
+            SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+            events.setErrorHandler(TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
+            return events;
+        }
+    }
 
     static class BrokenServlet {
         @Bean
@@ -126,6 +150,25 @@ class OpenServiceCheckTests {
     void springSecurityRefusesEachCallInstead() {
         assertThat(isRefused(List.of(DefaultAuthenticationEventPublisher.class)))
                 .isFalse();
+    }
+
+    @Test
+    void asynchronousEventsDoNotHideTheRefusal() {
+        assertThat(isRefused(List.of(AsynchronousEvents.class))).isTrue();
+    }
+
+    @Test
+    void serviceRefusesCallsIfAnErrorHandlerHidesTheRefusal() {
+        try (ConfigurableApplicationContext member = start(List.of(IgnoredListenerErrors.class));
+                RaftClient client = new RaftClient(
+                        List.of("127.0.0.1:"
+                                + member.getBean(GrpcServerLifecycle.class).getPort()),
+                        InsecureChannelCredentials.create(),
+                        Duration.ofMinutes(1))) {
+            assertThatException()
+                    .isThrownBy(() -> client.call("any", "[]"))
+                    .withMessageContaining("open to other hosts");
+        }
     }
 
     @Test

@@ -42,6 +42,7 @@ final class MembershipCommands {
                         text(status.path("storage"), "type") + ", " + text(status.path("storage"), "sizeBytes")
                                 + " bytes of log");
                 TableSizes.addToStatus(status.path("tables"), table);
+                status.path("journals").forEach(journal -> table.row("journal", journal(journal)));
                 if (status.path("storage").hasNonNull("full")) {
                     table.row("diskFull", text(status.path("storage"), "full"));
                 }
@@ -237,6 +238,15 @@ final class MembershipCommands {
 
     private static List<String> keptChanges(JsonNode format) {
         return format.path("keptChanges").valueStream().map(JsonNode::asString).toList();
+    }
+
+    /** The warnings have the cause of a problem. */
+    private static String journal(JsonNode journal) {
+        String backlog = journal.path("unsent").asLong(0) == 0
+                ? "all entries are sent"
+                : text(journal, "unsent") + " unsent entries, the oldest for "
+                        + journal.path("oldestMillis").asLong(0) / 1_000 + " s";
+        return text(journal, "name") + ": " + backlog + (journal.hasNonNull("problem") ? "; it has stopped" : "");
     }
 
     private static String format(JsonNode format) {

@@ -3,6 +3,7 @@ package io.raftify.cli;
 import static io.raftify.cli.FullDiskCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.cli.DataDirectories.Run;
@@ -106,6 +107,44 @@ class JournalOperationsTests {
         }
 
         assertThat(DataDirectories.succeeds("dump", root).out()).contains("\"number\":1", "still unsent");
+    }
+
+    @Test
+    void statusAndMetersShowTheBacklogAndAMismatch() {
+        try (WebMember member = WebMember.start(root, List.of(Notes.class, Receiver.class), WRITABLE_TIMERS)) {
+            assertThat(member.succeeds("status").out()).containsPattern("journal +notes: all entries are sent");
+
+            member.context().getBean(Notes.class).write(3, "unsent", null);
+
+            eventually()
+                    .untilAsserted(() -> assertThat(member.succeeds("status").out())
+                            .contains(
+                                    "notes: 3 unsent entries",
+                                    "it has stopped",
+                                    "journalBlocked",
+                                    "The database is down"));
+            assertThat(gauge(member, "unsent")).isEqualTo(3);
+            eventually().until(() -> gauge(member, "oldest.age") > 0);
+            assertThat(gauge(member, "mismatch")).isZero();
+
+            stored = new Position(7, 0xabc);
+            member.succeeds("timers", "retry", "--task=notes.send", "--all-failed");
+            eventually().until(() -> gauge(member, "mismatch") == 1);
+
+            stored = Position.START;
+            receiverIsUp = true;
+            eventually().until(() -> gauge(member, "unsent") == 0);
+            assertThat(gauge(member, "oldest.age") + gauge(member, "mismatch")).isZero();
+        }
+    }
+
+    private static double gauge(WebMember member, String name) {
+        return member.context()
+                .getBean(MeterRegistry.class)
+                .get("raftify.journal." + name)
+                .tag("journal", "notes")
+                .gauge()
+                .value();
     }
 
     /** Skipped without the right to mount a small file system. */

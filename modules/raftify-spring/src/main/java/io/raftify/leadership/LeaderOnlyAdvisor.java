@@ -52,7 +52,9 @@ public final class LeaderOnlyAdvisor extends AbstractPointcutAdvisor {
             Job job =
                     Job.of(AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis())), call.getMethod());
             Duration period = calls.sincePrevious(job);
-            if (enabled && LeaderWork.checkOutside(() -> leadership.get().runsJobs())) {
+            if (enabled
+                    && LeaderWork.checkOutside(() -> leadership.get().token().isPresent()
+                            && !leadership.get().isPaused())) {
                 try (LeaderWork unused = LeaderWork.beginJob(job, period)) {
                     return call.proceed();
                 }

@@ -67,9 +67,9 @@ public final class Leadership {
         return after.leading() && after.term() == before.term() ? OptionalLong.of(before.term()) : OptionalLong.empty();
     }
 
-    /** Asks for the pause last, because a recovery begins the pause before its member leads. */
-    boolean runsJobs() {
-        return token().isPresent() && node != null && !node.isPaused();
+    /** Ask after {@link #token}, because a recovery begins the pause before its member leads. */
+    boolean isPaused() {
+        return node != null && node.isPaused();
     }
 
     /** Returns false if there is no proof yet, and the member has applied nothing for two seconds. */

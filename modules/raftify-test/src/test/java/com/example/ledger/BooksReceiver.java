@@ -15,6 +15,9 @@ class BooksReceiver implements JournalReceiver<Posting> {
 
     static volatile Books books = new Books();
 
+    /** Whether {@link #position} answers. */
+    static volatile boolean reachable = true;
+
     /** What {@link #store} does. */
     static volatile ThrowingConsumer<Batch<Posting>> storing = batch -> books.store(batch);
 
@@ -38,6 +41,7 @@ class BooksReceiver implements JournalReceiver<Posting> {
     }
 
     static void repair() {
+        reachable = true;
         storing = batch -> books.store(batch);
     }
 
@@ -48,6 +52,9 @@ class BooksReceiver implements JournalReceiver<Posting> {
 
     @Override
     public Position position() {
+        if (!reachable) {
+            throw new IllegalStateException("The database cannot be reached.");
+        }
         return books.position();
     }
 

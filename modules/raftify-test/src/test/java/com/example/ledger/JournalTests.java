@@ -76,13 +76,70 @@ class JournalTests {
     @Test
     @Tag("extended")
     void batchEndsOnlyBetweenCommands() {
-        BooksReceiver.breakDown();
+        transfer();
+        BooksReceiver.reachable = false;
         List.of(599, 599, 2_499, 1).forEach(count -> ledger.payOut(count, null));
 
         repair();
 
-        assertThat(books.batches()).extracting(batch -> batch.entries().size()).containsExactly(1_200, 2_500, 2);
+        assertThat(books.batches()).extracting(batch -> batch.entries().size()).containsExactly(2, 1_200, 2_500, 2);
         assertThat(timers.task(TASK).pending()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("extended")
+    void backlogArrivesAlthoughLargeBatchesAlwaysFail() {
+        transfer();
+        BooksReceiver.reachable = false;
+        for (int i = 0; i < 60; i++) {
+            ledger.payOut(19, null);
+        }
+        time.awaitTimers();
+        BooksReceiver.reachable = true;
+        BooksReceiver.storing = batch -> {
+            if (batch.entries().size() > 300) {
+                throw new IllegalStateException("The transaction has timed out.");
+            }
+            books.store(batch);
+        };
+
+        timers.retryFailed(TASK);
+        time.awaitTimers();
+
+        assertThat(books.entries()).hasSize(1_202);
+        assertThat(node.warnings()).isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
+    void rejectedCommandIsIsolatedAndNamedAndNothingIsSkipped() {
+        transfer();
+        BooksReceiver.reachable = false;
+        for (int cents = 1; cents <= 100; cents++) {
+            ledger.transfer(1, cents == 71 ? 13 : 2, cents, null);
+        }
+        time.awaitTimers();
+        BooksReceiver.reachable = true;
+        BooksReceiver.storing = batch -> {
+            if (batch.entries().stream().anyMatch(entry -> entry.value().account() == 13)) {
+                throw new IllegalStateException("A trigger refuses account 13.");
+            }
+            books.store(batch);
+        };
+
+        timers.retryFailed(TASK);
+        time.awaitTimers();
+
+        assertThat(books.entries()).hasSize(142);
+        assertThat(postings.unsent()).isEqualTo(60);
+        assertThat(node.warnings().get("journalBlocked")).contains("entries 143:", " to 144:", "A trigger refuses");
+
+        repair();
+        assertThat(books.entries()).hasSize(202);
+        assertThat(books.batches().getLast().entries())
+                .as("a batch after several successes")
+                .hasSizeGreaterThan(2);
+        assertThat(node.warnings()).isEmpty();
     }
 
     @Test
@@ -144,7 +201,9 @@ class JournalTests {
             ledger.payOut(999, null);
         }
 
-        assertThatExceptionOfType(OverloadedException.class).isThrownBy(() -> ledger.payOut(1, null));
+        assertThatExceptionOfType(OverloadedException.class)
+                .isThrownBy(() -> ledger.payOut(1, null))
+                .withMessageContainingAll("journal 'postings'", "5,000 unsent entries", "maxUnsent()");
 
         repair();
         ledger.payOut(1, null);
@@ -224,9 +283,9 @@ class JournalTests {
     @Test
     @Tag("extended")
     void otherHistoryWithTheSameNumberIsReportedAndCanBeRebuilt() {
+        transfer();
         books.rebuildAt(FOREIGN);
 
-        transfer();
         transfer();
 
         assertThat(books.entries()).isEmpty();
@@ -283,8 +342,9 @@ class JournalTests {
     @Test
     @Tag("extended")
     void adoptionRefusesToDiscardEntriesAndDoesNotOfferTheJournalsPosition() {
-        books.rebuildAt(FOREIGN);
+        BooksReceiver.breakDown();
         transfer();
+        books.rebuildAt(FOREIGN);
         Position own = postings.lastPosition();
 
         assertThatExceptionOfType(MismatchException.class)

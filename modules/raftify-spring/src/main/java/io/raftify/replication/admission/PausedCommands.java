@@ -8,8 +8,6 @@ import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.wire.CommandEnvelope;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +17,9 @@ import org.jspecify.annotations.Nullable;
  * call can wait for a leader from before the pause began. Thread-safe.
  *
  * @param node gives null if this application runs without a member
- * @param addsToJournal whether a command can add to a journal, and adopts no entries
- * @param receivers compares the journals with their receivers within a timeout
  */
 @NullMarked
-public record PausedCommands(
-        Supplier<@Nullable RaftNode> node,
-        BeanCatalog catalog,
-        Predicate<ReplicatedMethod> addsToJournal,
-        Function<Duration, CompletableFuture<@Nullable String>> receivers)
+public record PausedCommands(Supplier<@Nullable RaftNode> node, BeanCatalog catalog, Supplier<JournalRules> journals)
         implements PauseRules {
 
     private static final String PAUSED = "the cluster is paused after a restore or a recovery, and ";
@@ -61,13 +53,13 @@ public record PausedCommands(
         if (ofClient) {
             return PAUSED + "takes no commands from clients" + ACTION;
         }
-        return addsToJournal.test(command)
+        return journals.get().canAdd(command)
                 ? PAUSED + "the " + command + " can add to a journal, whose receiver may have newer entries" + ACTION
                 : null;
     }
 
     @Override
     public CompletableFuture<@Nullable String> objectionToResume(Duration timeout) {
-        return receivers.apply(timeout);
+        return journals.get().objectionToResume(timeout);
     }
 }

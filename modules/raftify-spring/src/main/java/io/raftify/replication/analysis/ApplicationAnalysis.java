@@ -84,7 +84,7 @@ public final class ApplicationAnalysis {
     private List<Setting> settingsOfCommands = List.of();
     private Map<Field, String> transientReads = Map.of();
     private Set<Method> unfitForJournals = Set.of();
-    private Set<Method> addingToJournals = Set.of();
+    private Map<Method, Set<Class<?>>> addingToJournals = Map.of();
     private AtomicRules atomicRules = new AtomicRules(List.of(), Map.of(), InnerCommands.UNREAD);
     private @Nullable Set<Field> fieldsOfOtherCode;
 
@@ -308,8 +308,8 @@ public final class ApplicationAnalysis {
         return unfitForJournals;
     }
 
-    /** The commands and timers that can add to a journal, without those that adopt its receiver's entries. */
-    public Set<Method> addingToJournals() {
+    /** The commands and timers that can add to a journal, with the classes of those journals. Adoptions are left out. */
+    public Map<Method, Set<Class<?>>> addingToJournals() {
         return addingToJournals;
     }
 

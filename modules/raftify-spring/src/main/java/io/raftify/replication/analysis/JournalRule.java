@@ -5,7 +5,10 @@ import io.raftify.replication.analysis.Application.Atomicity;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.bytecode.Classes;
 import java.lang.reflect.Method;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,16 +33,29 @@ final class JournalRule {
                 atomicity -> atomicity != Atomicity.DECLARED);
     }
 
-    /** Those that can add an entry, and never adopt the receiver's entries. A journal's own {@code add} is one of them. */
-    static Set<Method> addingCommands(Reach reach) {
-        Set<Method> adding = commandsThatChange(reach, call -> call.name().equals(ADD), any -> true);
-        adding.removeAll(commandsThatChange(reach, call -> call.name().equals(ADOPT), any -> true));
-        reach.application().replicatedBeans().stream()
-                .filter(bean -> isJournal(bean.type()))
-                .flatMap(bean -> bean.commands().stream())
-                .filter(command -> command.getName().equals(ADD))
-                .forEach(adding::add);
+    /**
+     * Those that can add an entry and never adopt the receiver's entries, each with the classes of its journals. A journal's own
+     * {@code add} is one of them.
+     */
+    static Map<Method, Set<Class<?>>> addingCommands(Reach reach) {
+        Map<Method, Set<Class<?>>> adding = new HashMap<>();
+        for (Application.Bean bean : reach.application().replicatedBeans()) {
+            if (isJournal(bean.type())) {
+                Set<Method> commands = commandsThatChange(reach, call -> addsTo(bean.type(), reach, call), any -> true);
+                commands.removeAll(commandsThatChange(reach, call -> call.name().equals(ADOPT), any -> true));
+                bean.commands().stream()
+                        .filter(command -> command.getName().equals(ADD))
+                        .forEach(commands::add);
+                commands.forEach(command ->
+                        adding.computeIfAbsent(command, any -> new HashSet<>()).add(bean.type()));
+            }
+        }
         return adding;
+    }
+
+    private static boolean addsTo(Class<?> journal, Reach reach, Call call) {
+        return call.name().equals(ADD)
+                && Objects.requireNonNull(reach.signature(call)).owner().isAssignableFrom(journal);
     }
 
     private static Set<Method> commandsThatChange(Reach reach, Predicate<Call> counts, Predicate<Atomicity> wanted) {

@@ -26,15 +26,15 @@ public final class CommandEffects {
 
     private final List<Object> events = new ArrayList<>();
 
-    private record Running(TimerAccess access, ReplicatedMethod command, boolean atomic) {}
+    private record Running(TimerAccess access, ReplicatedMethod command, boolean atomic, int formatLevel) {}
 
     private @Nullable Running running;
     private @Nullable TimerChanges timers;
     private @Nullable InnerCalls innerCalls;
     private CborCommandCodec.ResultCheck resultCheck = CborCommandCodec.ResultCheck.EXACT;
 
-    void begin(ReplicatedMethod command, boolean atomic, TimerAccess access) {
-        running = new Running(access, command, atomic);
+    void begin(ReplicatedMethod command, boolean atomic, int formatLevel, TimerAccess access) {
+        running = new Running(access, command, atomic, formatLevel);
     }
 
     /** The outermost command. */
@@ -45,6 +45,11 @@ public final class CommandEffects {
     /** Whether the log entry says that the outermost command is atomic, whatever this build declares. */
     public boolean isAtomic() {
         return Objects.requireNonNull(running).atomic();
+    }
+
+    /** The format level of the log entry. */
+    public int formatLevel() {
+        return Objects.requireNonNull(running).formatLevel();
     }
 
     /** From now on, the exception of an inner command can fail the outermost one. */

@@ -7,16 +7,16 @@ import org.jspecify.annotations.NullMarked;
  * an equal state, so these commands give the member no claim to take over.
  *
  * @param first the first of them
- * @param lastRecorded the last command of the replay record
+ * @param last the last command of the replay
  */
 @NullMarked
-record UnverifiedReplay(long first, long lastRecorded) {
+record UnverifiedReplay(long first, long last) {
 
     /** Continues the clause of a wait. */
     String remedy() {
         return ". This member has replayed the entries from " + first
                 + " on with another build, and no digest confirms their"
                 + " effect. If your edit does not change that effect, restart with raftify.replay.accept-through="
-                + lastRecorded;
+                + last;
     }
 }

@@ -4,21 +4,13 @@ import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
 import java.lang.reflect.Method;
-import java.sql.Connection;
-import java.sql.DatabaseMetaData;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.jdbc.BadSqlGrammarException;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
@@ -33,18 +25,14 @@ import org.springframework.util.ReflectionUtils;
  * INSERT INTO raftify_journal (name, last_position) VALUES ('postings', '0:0');
  * </pre>
  *
- * <p>A paused leader cannot end its transaction, and its successor waits for that row. On PostgreSQL, the server ends such a transaction
- * after {@link #timeout}. Before PostgreSQL 17, that misses a leader which pauses while it sends a statement. Any other database needs a
- * limit in its own settings.
+ * <p>A paused leader cannot end its transaction, and its successor waits for that row. On PostgreSQL and MariaDB, the server ends such a
+ * transaction after {@link #timeout}. Before PostgreSQL 17, that misses a leader which pauses while it sends a statement. Any other
+ * database needs a limit in its own settings.
  *
  * @since 0.1.0
  */
 @NullMarked
 public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
-
-    private static final Logger log = LoggerFactory.getLogger(JdbcJournalReceiver.class);
-
-    private static final int FIRST_POSTGRESQL_WITH_TRANSACTION_TIMEOUT = 17;
 
     // No method is final, because a subclass may get a proxy, whose own fields are null.
     private final Journal<E> journal;
@@ -52,7 +40,7 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
     private final PlatformTransactionManager transactions;
     private final DataSource dataSource;
 
-    private volatile boolean warnedOfOtherDataSource;
+    private volatile boolean insertLeavesTransaction;
 
     /**
      * Connects to nothing yet, so a member also starts while the database is down.
@@ -82,54 +70,107 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
 
     /**
      * Writes the entries of one or more whole commands, through the data source of the transaction manager. Any exception rolls them back,
-     * together with the position.
+     * together with the position. It must not commit, as a {@code CREATE TABLE} does on many databases. It must not continue after a
+     * deadlock.
      */
     protected abstract void insert(List<Entry<E>> entries) throws Exception;
+
+    /**
+     * The table of the position, as it stands in a statement, such as {@code ledger.raftify_journal}.
+     *
+     * @since 0.1.0
+     */
+    protected String table() {
+        return "raftify_journal";
+    }
+
+    /**
+     * Whether {@link #insert} only reads where it uses another data source or another transaction. Otherwise all batches after the first
+     * such use are refused, because a retry would repeat a write there.
+     *
+     * @since 0.1.0
+     */
+    protected boolean onlyReadsElsewhere() {
+        return false;
+    }
 
     @Override
     public Journal<E> journal() {
         return journal;
     }
 
+    /** Reads in a writing transaction, because a data source may send other reads to a standby that lags. */
     @Override
     public Position position() {
-        List<@Nullable String> found;
-        try {
-            found = jdbc().queryForList("SELECT last_position FROM raftify_journal WHERE name = ?", String.class, row);
-        } catch (BadSqlGrammarException unreadable) {
-            throw new IllegalStateException(
-                    "Cannot read the table raftify_journal. Check its privileges. If it is missing, run:"
-                            + " CREATE TABLE raftify_journal (name VARCHAR(200) PRIMARY KEY, last_position VARCHAR(40) NOT NULL); "
-                            + statementForRow(),
-                    unreadable);
-        }
-        if (found.size() != 1) {
-            throw new IllegalStateException("The table raftify_journal needs one row named '" + row + "', but has "
-                    + found.size() + ". If this database has no entries of the journal yet, run: " + statementForRow());
-        }
-        return Position.parse(String.valueOf(found.get(0)));
-    }
-
-    private String statementForRow() {
-        return "INSERT INTO raftify_journal (name, last_position) VALUES ('" + row.replace("'", "''") + "', '0:0');";
+        return transaction().execute(status -> positionRow().read(jdbc()));
     }
 
     @Override
     public void store(Batch<E> batch) {
-        TransactionTemplate transaction = new TransactionTemplate(transactions);
-        transaction.setTimeout(timeoutSeconds());
-        transaction.executeWithoutResult(status -> {
+        requireOwnTransactionOnly();
+        transaction().executeWithoutResult(status -> {
             requireSharedConnection();
-            jdbc().execute((ConnectionCallback<Boolean>) this::limitOnServer);
-            // Before the entries, so that the row's lock keeps another leader out.
-            movePosition(batch);
-            try {
-                insert(batch.entries());
-            } catch (Exception failure) {
-                ReflectionUtils.rethrowRuntimeException(failure);
+            TransactionLimit limit = TransactionLimit.set(jdbc(), timeout());
+            try (limit) {
+                storeBehindMarker(batch);
             }
-            warnOfOtherDataSource();
         });
+    }
+
+    /**
+     * The marker's lock keeps another leader out. If {@link #insert} ends the transaction with a rollback, the marker is gone and the batch
+     * fails. If it commits and then fails, the marker stays and stops the journal.
+     */
+    private void storeBehindMarker(Batch<E> batch) {
+        PositionRow position = positionRow();
+        String marker = new Marker(batch.from(), batch.to()).newText();
+        if (!position.replace(jdbc(), batch.from().toString(), marker)) {
+            throw new OptimisticLockingFailureException("Nothing was stored, because the position '" + row
+                    + "' is no longer " + batch.from()
+                    + ". Another leader has probably stored these entries, which is harmless.");
+        }
+        insertWatched(batch.entries());
+        if (!position.replace(jdbc(), marker, batch.to().toString())) {
+            throw new IllegalStateException(
+                    "The entries after " + batch.from() + " are sent again, because their transaction"
+                            + " was rolled back during insert(), as by a deadlock. Let insert() throw instead of retrying a statement.");
+        }
+    }
+
+    private void insertWatched(List<Entry<E>> entries) {
+        // Spring suspends this when another transaction begins on the thread.
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void suspend() {
+                insertLeavesTransaction = true;
+            }
+        });
+        long before = boundDataSources();
+        try {
+            insert(entries);
+        } catch (Exception failure) {
+            ReflectionUtils.rethrowRuntimeException(failure);
+        } finally {
+            if (boundDataSources() > before) {
+                insertLeavesTransaction = true;
+            }
+        }
+    }
+
+    private static long boundDataSources() {
+        return TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                .filter(DataSource.class::isInstance)
+                .count();
+    }
+
+    private void requireOwnTransactionOnly() {
+        if (insertLeavesTransaction && !onlyReadsElsewhere()) {
+            throw new IllegalStateException(
+                    "Nothing was stored, because insert() of " + getClass().getName()
+                            + " has used another DataSource or another transaction. A retry would repeat what it writes there. Pass the"
+                            + " transaction manager of the database that gets the entries. If insert() only reads there, return true"
+                            + " from onlyReadsElsewhere().");
+        }
     }
 
     private void requireSharedConnection() {
@@ -140,46 +181,14 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
         }
     }
 
-    private boolean limitOnServer(Connection connection) throws SQLException {
-        DatabaseMetaData database = connection.getMetaData();
-        if (!database.getDatabaseProductName().equals("PostgreSQL")) {
-            return false;
-        }
-        String setting = database.getDatabaseMajorVersion() >= FIRST_POSTGRESQL_WITH_TRANSACTION_TIMEOUT
-                ? "transaction_timeout"
-                : "idle_in_transaction_session_timeout";
-        try (Statement statement = connection.createStatement()) {
-            // If the session has a transaction_timeout, its timer is running, and ignores any new value but 0.
-            statement.execute("SET LOCAL " + setting + " = 0");
-            return statement.execute("SET LOCAL " + setting + " = " + timeout().toMillis());
-        }
+    PositionRow positionRow() {
+        return new PositionRow(dataSource, table(), row);
     }
 
-    private void movePosition(Batch<E> batch) {
-        int moved = jdbc().update(
-                        "UPDATE raftify_journal SET last_position = ? WHERE name = ? AND last_position = ?",
-                        batch.to().toString(),
-                        row,
-                        batch.from().toString());
-        if (moved != 1) {
-            throw new OptimisticLockingFailureException("Nothing was stored, because the position '" + row
-                    + "' is no longer " + batch.from()
-                    + ". Another leader has probably stored these entries, which is harmless.");
-        }
-    }
-
-    /** Only warns, because the other use may have been a read. After a write, each retry would repeat that write. */
-    private void warnOfOtherDataSource() {
-        long dataSources = TransactionSynchronizationManager.getResourceMap().keySet().stream()
-                .filter(DataSource.class::isInstance)
-                .count();
-        if (dataSources > 1 && !warnedOfOtherDataSource) {
-            warnedOfOtherDataSource = true;
-            log.warn(
-                    "insert() of {} uses another DataSource than its transaction manager, so what it writes there can be repeated."
-                            + " Pass the transaction manager of the database that gets the entries.",
-                    getClass().getName());
-        }
+    private TransactionTemplate transaction() {
+        TransactionTemplate transaction = new TransactionTemplate(transactions);
+        transaction.setTimeout(timeoutSeconds());
+        return transaction;
     }
 
     private JdbcTemplate jdbc() {

@@ -5,6 +5,7 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.apply.AppliedContext;
 import io.raftify.replication.stored.BulkStep;
@@ -95,7 +96,7 @@ public abstract class Journal<E> {
         }
     }
 
-    /** The history of the receiver is not that of the journal, or the journal no longer has the entries that the receiver lacks. */
+    /** The history of the receiver is unknown or is not that of the journal, or the journal no longer has the entries that it lacks. */
     public static final class MismatchException extends IllegalStateException {
 
         private static final long serialVersionUID = 1L;
@@ -113,6 +114,13 @@ public abstract class Journal<E> {
      * @param wentBack whether the receiver has lost entries that count as sent
      */
     protected record Lack<E>(Batch<E> batch, int steps, boolean hasMore, boolean wentBack) {}
+
+    /**
+     * The unsent entries. No supported API.
+     *
+     * @param oldest the time of the first of them
+     */
+    protected record Backlog(long entries, @Nullable Instant oldest) {}
 
     /** The name of the bean. {@link Journals} sets it before any command runs. */
     String name = "journal";
@@ -136,8 +144,9 @@ public abstract class Journal<E> {
     @ReplicatedState
     private long sent;
 
+    /** Read without a lock, it tells whether the journal has ever had an entry. */
     @ReplicatedState
-    private Position last = Position.START;
+    Position last = Position.START;
 
     protected Journal() {}
 
@@ -150,7 +159,8 @@ public abstract class Journal<E> {
     public void add(E value, @Nullable CommandContext context) {
         CommandContext command = requireAtomic(context);
         Objects.requireNonNull(value, "A journal has no null entries.");
-        Stamp stamp = Stamp.after(last, command.commandId(), command.time().toEpochMilli(), BulkStep.sizeOf(value));
+        Stamp stamp = Stamp.after(
+                last, hashedName(command), command.commandId(), command.time().toEpochMilli(), BulkStep.sizeOf(value));
         new SendTask(name, command).added(stamp.number(), sent == last.number());
         entries.put(stamp, value);
         last = stamp.position();
@@ -197,6 +207,13 @@ public abstract class Journal<E> {
         return true;
     }
 
+    /** Without the name, two journals that get the same entries have the same positions, and could share one receiver's row. */
+    private String hashedName(CommandContext command) {
+        boolean named = command instanceof AppliedContext applied
+                && FormatFeature.NAMED_JOURNAL_POSITIONS.isOn(applied.effects().formatLevel());
+        return named ? name : "";
+    }
+
     /** Only the flag of the log entry decides, because a member's own declaration or property could make a replay differ. */
     private CommandContext requireAtomic(@Nullable CommandContext context) {
         Objects.requireNonNull(context, "The journal was called past its proxy. Pass the context of the command.");
@@ -233,6 +250,13 @@ public abstract class Journal<E> {
         return last.number() - removed.number();
     }
 
+    /** No supported API. */
+    @ReplicatedQuery(ReadConsistency.LOCAL)
+    protected Backlog backlog() {
+        Stamp oldest = entries.ceilingKey(Stamp.lowest(sent + 1));
+        return new Backlog(last.number() - sent, oldest == null ? null : Instant.ofEpochMilli(oldest.time()));
+    }
+
     /** No supported API. It is not linearizable, because each batch would otherwise wait for all commands that are under way. */
     @ReplicatedQuery(ReadConsistency.LOCAL)
     protected Lack<E> after(Position receiver) {
@@ -251,10 +275,17 @@ public abstract class Journal<E> {
                     + ", but the entries up to " + removed.number() + " are removed. It was probably restored."
                     + " Restore a newer copy of it, or rebuild it from the beans.");
         }
+        if (!contains(receiver) && last.equals(Position.START)) {
+            throw new MismatchException(
+                    "The receiver of the journal '" + name + "' is at " + receiver
+                            + ", but the journal has no entries. If this cluster replaces an earlier one, import the receiver's data"
+                            + " and call continueAfter. Otherwise give the receiver a position of its own, which begins with 0:0.");
+        }
         if (!contains(receiver)) {
             throw new MismatchException("The receiver of the journal '" + name + "' is at " + receiver
-                    + ", which is not in the journal's history. The cluster was probably restored, or is new."
-                    + " Keep callers away. Then adopt the receiver's entries, or rebuild the receiver from the beans.");
+                    + ", which is not in the journal's history. The cluster was probably restored, or another journal uses"
+                    + " the same position. Keep callers away. Then adopt the receiver's entries, or rebuild the receiver from"
+                    + " the beans.");
         }
         BatchReader<E> reader = new BatchReader<>(name, entries);
         Batch<E> batch = reader.read(receiver);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A singleton bean that stores the entries of one {@link Journal} outside the cluster. Every member needs it, and a client does not. The
  * leader calls it through its proxy, on one thread at a time, and retries after an exception. For a SQL database, extend
- * {@link JdbcJournalReceiver}. The member that resumes a paused cluster calls {@link #position} too.
+ * {@link JdbcJournalReceiver}. Any member calls {@link #position} too, on another thread, while the journal has no entry and to resume a paused
+ * cluster.
  *
  * <p>Only {@link #position} and {@link #store} may do I/O. The other methods must always return the same value.
  *
@@ -25,7 +26,7 @@ public interface JournalReceiver<E> {
 
     /**
      * Stores the entries and {@code batch.to()} in one transaction. If the stored position is no longer {@code batch.from()}, it must throw and
-     * change nothing, because a former leader can send a batch late. A batch is never empty.
+     * change nothing, because a former leader can send a batch late. A batch is never empty. After a failure, the next batch is smaller.
      */
     void store(Batch<E> batch) throws Exception;
 

@@ -2,11 +2,16 @@ package io.raftify.replication.journal;
 
 import io.raftify.annotation.Formerly;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.deploy.Exposure;
+import io.raftify.node.RaftNodeListener;
+import io.raftify.replication.ReplicatedMethod;
+import io.raftify.replication.admission.JournalRules;
 import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.model.StateGate;
+import io.raftify.replication.observe.JournalStatus;
 import io.raftify.replication.scan.Mocks;
 import io.raftify.replication.support.Proxies;
+import io.raftify.replication.support.RestoreRehearsal;
 import io.raftify.replication.timers.StandInHandler;
 import io.raftify.replication.timers.TaskHandlers;
 import java.time.Duration;
@@ -16,13 +21,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -31,24 +40,40 @@ import org.springframework.util.ClassUtils;
  * @since 0.1.0
  */
 @NullMarked
-public final class Journals {
+public final class Journals implements JournalRules {
 
     private final ConfigurableListableBeanFactory beanFactory;
     private final TaskHandlers tasks;
-    private final Exposure exposure;
+    private final StateGate gate;
+    private final Function<ReplicatedMethod, Set<Class<?>>> journalsOf;
+    private final boolean rehearsal;
     private final boolean client;
-    private final List<JournalSender<?>> senders = new ArrayList<>();
-    private final List<ResumeCheck> resumeChecks = new ArrayList<>();
+    private final List<ConnectedJournal> connected = new ArrayList<>();
+
+    /** For the row of a position, the name of its receiver. */
+    private final Map<PositionRow, String> rows = new HashMap<>();
+
+    private @Nullable RaftNode node;
 
     /** For the name of a journal, that of its receiver. */
     private final Map<String, String> receivers = new HashMap<>();
 
-    /** @param client whether the application only calls the cluster, and so needs no receivers */
+    /**
+     * @param journalsOf gives the classes of the journals to which a command can add
+     * @param client whether the application only calls the cluster, and so needs no receivers
+     */
     public Journals(
-            ConfigurableListableBeanFactory beanFactory, TaskHandlers tasks, Exposure exposure, boolean client) {
+            ConfigurableListableBeanFactory beanFactory,
+            TaskHandlers tasks,
+            StateGate gate,
+            Function<ReplicatedMethod, Set<Class<?>>> journalsOf,
+            PropertyResolver environment,
+            boolean client) {
         this.beanFactory = beanFactory;
         this.tasks = tasks;
-        this.exposure = exposure;
+        this.gate = gate;
+        this.journalsOf = journalsOf;
+        this.rehearsal = RestoreRehearsal.isOn(environment);
         this.client = client;
     }
 
@@ -75,11 +100,28 @@ public final class Journals {
                 tasks.addMissing(List.of(SendTask.nameFor(journal.name())), beans, new StandInHandler());
             }
         }
-        if (!senders.isEmpty()) {
-            beanFactory
-                    .getBeanProvider(RaftNode.class)
-                    .ifAvailable(node -> node.addWarning("journalMismatch", () -> mismatches(node)));
+        if (!connected.isEmpty() && !rehearsal) {
+            beanFactory.getBeanProvider(RaftNode.class).ifAvailable(this::watch);
         }
+    }
+
+    private void watch(RaftNode member) {
+        node = member;
+        member.addWarning("journalMismatch", () -> join(connected.stream().map(each -> each.mismatch(member))));
+        member.addWarning("journalBlocked", () -> join(connected.stream().map(each -> each.blockage(member))));
+        member.addListener(new RaftNodeListener() {
+            @Override
+            public void leaderChanged(long term, @Nullable String leaderId) {
+                // This starts the comparison, so that its result is there before the first caller.
+                connected.forEach(each -> each.comparison.objectionToFirstEntry());
+            }
+        });
+    }
+
+    /** Returns null if no text is there. */
+    private static @Nullable String join(Stream<@Nullable String> texts) {
+        String joined = texts.filter(Objects::nonNull).collect(Collectors.joining(" "));
+        return joined.isEmpty() ? null : joined;
     }
 
     private static void giveName(ReplicatedBean journal) {
@@ -126,10 +168,24 @@ public final class Journals {
                     "Give each receiver a journal of its own, and add each entry to both.");
         }
         check.checkLimits();
-        JournalSender<E> sender = new JournalSender<>(journalName, receiver, exposure);
+        requireOwnRow(name, bean, Proxies.target(receiver));
+        JournalSender<E> sender = new JournalSender<>(journalName, receiver, gate.exposure());
         tasks.addOwn(bean, sender);
-        senders.add(sender);
-        resumeChecks.add(new ResumeCheck(journalName, sender));
+        connected.add(new ConnectedJournal(journalName, (Journal<?>) Proxies.target(journal), sender, gate));
+    }
+
+    private void requireOwnRow(String name, CheckedBean bean, Object receiver) {
+        if (receiver instanceof JdbcJournalReceiver<?> jdbc) {
+            PositionRow row = jdbc.positionRow();
+            String other = rows.put(row, name);
+            if (other != null) {
+                throw bean.refused(
+                        null,
+                        "The receiver '" + other + "' also keeps its position in the row '" + row.name() + "' of "
+                                + row.table() + ", so each would skip the entries that the other has stored.",
+                        "Pass another row name to the constructor, and insert that row.");
+            }
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // A subclass of Journal may override equals.
@@ -155,26 +211,53 @@ public final class Journals {
         }
     }
 
-    /** See {@link io.raftify.node.Referee#objectionToResume}. */
+    @Override
+    public boolean canAdd(ReplicatedMethod command) {
+        return !journalsOf.apply(command).isEmpty();
+    }
+
+    @Override
+    public @Nullable String objectionToFirstEntry(ReplicatedMethod command) {
+        for (ConnectedJournal journal : connected) {
+            String objection = guards(journal, command) ? journal.comparison.objectionToFirstEntry() : null;
+            if (objection != null) {
+                return objection;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void awaitReceivers(ReplicatedMethod command) {
+        for (ConnectedJournal journal : connected) {
+            if (guards(journal, command)) {
+                journal.comparison.awaitVerdict();
+            }
+        }
+    }
+
+    /** A rehearsal sends nothing, and must not reach a receiver. */
+    private boolean guards(ConnectedJournal journal, ReplicatedMethod command) {
+        return !rehearsal && journalsOf.apply(command).contains(journal.type());
+    }
+
+    @Override
     public CompletableFuture<@Nullable String> objectionToResume(Duration timeout) {
-        List<CompletableFuture<@Nullable String>> objections =
-                resumeChecks.stream().map(check -> check.objection(timeout)).toList();
+        List<CompletableFuture<@Nullable String>> objections = connected.stream()
+                .map(each -> each.comparison.objection(timeout))
+                .toList();
         return CompletableFuture.allOf(objections.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> {
-                    String found = objections.stream()
-                            .map(CompletableFuture::join)
-                            .filter(Objects::nonNull)
-                            .collect(Collectors.joining(" "));
-                    return found.isEmpty() ? null : found + " To resume anyway, run 'raftify resume --force'.";
+                    String found = join(objections.stream().map(CompletableFuture::join));
+                    return found == null ? null : found + " To resume anyway, run 'raftify resume --force'.";
                 });
     }
 
-    /** Only the leader makes attempts, so what a former leader has found can be outdated. */
-    private @Nullable String mismatches(RaftNode node) {
-        String found = senders.stream()
-                .map(JournalSender::mismatch)
-                .filter(Objects::nonNull)
-                .collect(Collectors.joining(" "));
-        return found.isEmpty() || !node.status().leading() ? null : found;
+    /** Empty without a member, and in a rehearsal. */
+    public List<JournalStatus> status() {
+        RaftNode member = node;
+        return member == null
+                ? List.of()
+                : connected.stream().map(each -> each.status(member)).toList();
     }
 }

@@ -14,13 +14,22 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Stamp(long number, long mark, long command, long time, long size) {
 
-    /** It does not draw from the command's random numbers, because that would change the numbers that the application gets. */
-    static Stamp after(Position previous, String commandId, long time, long size) {
-        long command = mix(time);
-        for (int i = 0; i < commandId.length(); i++) {
-            command = mix(command ^ commandId.charAt(i));
+    /**
+     * It does not draw from the command's random numbers, because that would change the numbers that the application gets.
+     *
+     * @param journal the name that the mark covers; empty below format level 5
+     */
+    static Stamp after(Position previous, String journal, String commandId, long time, long size) {
+        long command = mix(mix(time), commandId);
+        return new Stamp(previous.number() + 1, mix(mix(previous.mark() + command), journal), command, time, size);
+    }
+
+    private static long mix(long start, String text) {
+        long hash = start;
+        for (int i = 0; i < text.length(); i++) {
+            hash = mix(hash ^ text.charAt(i));
         }
-        return new Stamp(previous.number() + 1, mix(previous.mark() + command), command, time, size);
+        return hash;
     }
 
     /** Sorts before every entry with this number, and after every earlier one. */

@@ -9,15 +9,18 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** What monitoring may know about the replicated beans, once all singletons exist. Takes no lock on the state. Internal to raftify. */
+/** What monitoring may know about the replicated beans, once all singletons exist. Internal to raftify. */
 public final class BeanStatistics {
 
     private final BeanCatalog catalog;
     private final ApplicationState state;
+    private final Supplier<List<JournalStatus>> journals;
 
-    public BeanStatistics(BeanCatalog catalog, ApplicationState state) {
+    public BeanStatistics(BeanCatalog catalog, ApplicationState state, Supplier<List<JournalStatus>> journals) {
+        this.journals = journals;
         this.catalog = catalog;
         this.state = state;
     }
@@ -41,6 +44,11 @@ public final class BeanStatistics {
         Map<String, Long> figures = new TreeMap<>();
         MapSizes.of(state).forEach((name, size) -> figures.put(name, figure.applyAsLong(size)));
         return figures;
+    }
+
+    /** The journals that have a receiver on this member. It waits briefly for a running command. */
+    public List<JournalStatus> journals() {
+        return journals.get();
     }
 
     /** The names under which queries are observed. */

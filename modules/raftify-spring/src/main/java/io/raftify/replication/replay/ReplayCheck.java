@@ -67,9 +67,6 @@ public final class ReplayCheck {
     private boolean codeChanged;
     private boolean warnedOfResult;
 
-    /** Whether any field has a digest; null until that is needed. */
-    private @Nullable Boolean hasDigests;
-
     /** Reads a recorded state into the current types. */
     @FunctionalInterface
     public interface CopyReader {
@@ -213,22 +210,11 @@ public final class ReplayCheck {
         return suspects.isEmpty() && unchecked.isEmpty();
     }
 
-    /**
-     * Whether edited code has just replayed a command whose effect no digest of the record covers. That is false if no field can have a
-     * digest, and if the edit may fix a command that has never finished. The earlier code could not continue then.
-     */
+    /** Whether edited code has just replayed a command whose effect no digest of the record covers. */
     boolean cannotVerify(long index) {
         Map.Entry<Long, Map<FieldForm, Long>> last = digests.lastEntry();
         boolean covered = last != null && last.getKey() >= index;
-        return codeChanged && index <= lastIndex && !covered && !record.hasUnfinishedCommand() && hasDigests();
-    }
-
-    private boolean hasDigests() {
-        if (hasDigests == null) {
-            hasDigests =
-                    state.capture().digests().values().stream().anyMatch(digest -> StateDigests.shortened(digest) != 0);
-        }
-        return hasDigests;
+        return codeChanged && index <= lastIndex && !covered;
     }
 
     /** Whether other code wrote the record of the current entry. */

@@ -20,6 +20,9 @@ public interface OwnEffect {
 
     long maxPending();
 
+    /** The cause and the action for a caller whose command is rejected at {@link #maxPending}. */
+    String describeFull();
+
     /** The cause and the action for an operator who tries to cancel it. */
     String reasonAgainstCancelling();
 

@@ -65,7 +65,7 @@ public final class TaskHandlers {
 
     public TaskHandlers(TimerTable table) {
         this.table = table;
-        this.limits = new TaskLimits(table, task -> maxPending.getOrDefault(task, Long.MAX_VALUE));
+        this.limits = new TaskLimits(table, task -> maxPending.getOrDefault(task, Long.MAX_VALUE), ownEffects);
     }
 
     private static ReplicatedMethod tableCommand(String name, Class<?>... parameters) {

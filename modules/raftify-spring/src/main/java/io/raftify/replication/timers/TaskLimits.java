@@ -1,6 +1,7 @@
 package io.raftify.replication.timers;
 
 import io.raftify.replication.ReplicatedMethod;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,13 +16,15 @@ public final class TaskLimits {
 
     private final TimerTable table;
     private final ToLongFunction<String> maxPending;
+    private final List<OwnEffect> ownEffects;
 
     /** By command, the tasks to which this process has seen it add a row. */
     private final Map<String, Set<String>> grownBy = new ConcurrentHashMap<>();
 
-    TaskLimits(TimerTable table, ToLongFunction<String> maxPending) {
+    TaskLimits(TimerTable table, ToLongFunction<String> maxPending, List<OwnEffect> ownEffects) {
         this.table = table;
         this.maxPending = maxPending;
+        this.ownEffects = ownEffects;
     }
 
     void grew(String task, String command) {
@@ -37,6 +40,11 @@ public final class TaskLimits {
     }
 
     String describeFull(String task) {
+        for (OwnEffect own : ownEffects) {
+            if (own.task().equals(task)) {
+                return own.describeFull();
+            }
+        }
         return "The task '" + task + "' has reached its limit of " + maxPending.applyAsLong(task)
                 + " pending rows and dead letters. Run 'raftify timers' to see why they remain, or raise its maxPending.";
     }

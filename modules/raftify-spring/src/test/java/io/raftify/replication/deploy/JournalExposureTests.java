@@ -45,8 +45,11 @@ class JournalExposureTests {
 
         @Override
         public Position position() throws InterruptedException {
-            open.acquire();
-            open.release();
+            // The comparison before the first entry does not wait.
+            if (!Thread.currentThread().getName().startsWith("raftify-journal-check")) {
+                open.acquire();
+                open.release();
+            }
             return stored;
         }
 

@@ -1,0 +1,28 @@
+package io.raftify.replication.admission;
+
+import io.raftify.replication.ReplicatedMethod;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the journals demand of a command. Internal to raftify.
+ *
+ * @since 0.1.0
+ */
+@NullMarked
+public interface JournalRules {
+
+    /** Whether the command can add to a journal, and adopts no entries. */
+    boolean canAdd(ReplicatedMethod command);
+
+    /** Why the command may not add the first entry to a journal now; null if nothing stands against it. It does not block. */
+    @Nullable String objectionToFirstEntry(ReplicatedMethod command);
+
+    /** Brings {@link #objectionToFirstEntry} up to date. It blocks for a few seconds at most, and only while there is an objection. */
+    void awaitReceivers(ReplicatedMethod command);
+
+    /** See {@link io.raftify.node.Referee#objectionToResume}. */
+    CompletableFuture<@Nullable String> objectionToResume(Duration timeout);
+}
