@@ -11,6 +11,8 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.RaftException;
+import io.raftify.replication.RetiredBean;
+import io.raftify.replication.RetiredCommand;
 import io.raftify.test.ApplicationVersion;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.stereotype.Component;
 
@@ -110,6 +113,28 @@ class JournalDeploymentTests {
     @Import({ChargingTill.class, Postings.class, BooksReceiver.class})
     static class WithOtherEntries {}
 
+    @EnableAutoConfiguration
+    @Import({SilentTill.class, Postings.class, BooksReceiver.class})
+    static class WithUnusedJournal {}
+
+    @Import(WithoutJournal.class)
+    static class WithRetiredJournal {
+        @Bean
+        RetiredBean retiredPostings() {
+            return new RetiredBean("postings", "postings.");
+        }
+
+        @Bean
+        RetiredCommand retiredSending() {
+            return new RetiredCommand("postings.send");
+        }
+
+        @Bean
+        RetiredBean retiredTimers() {
+            return new RetiredBean("raftifyTimers");
+        }
+    }
+
     private final Books books = BooksReceiver.reset();
     private final List<Posting> answered = new ArrayList<>();
     private long payments;
@@ -127,6 +152,24 @@ class JournalDeploymentTests {
                 .isEqualTo(answered)
                 .extracting(Posting::cents)
                 .contains(100L, 101L);
+        assertThat(cluster.leader().bean(Till.class).cents()).isEqualTo(100 * payments);
+    }
+
+    @Test
+    void journalIsRemovedInTwoDeployments(RaftCluster cluster) {
+        cluster.startOver(ApplicationVersion.of(WithJournal.class));
+        payOnEachMember(cluster);
+
+        deployWhilePaying(cluster, WithUnusedJournal.class);
+        cluster.awaitTimers();
+        deployWhilePaying(cluster, WithRetiredJournal.class);
+
+        RaftClusterNode[] all = cluster.nodes().toArray(RaftClusterNode[]::new);
+        cluster.kill(all);
+        cluster.restart(all);
+        payOnEachMember(cluster);
+        cluster.awaitAgreement();
+        assertThat(books.postings()).isEqualTo(answered);
         assertThat(cluster.leader().bean(Till.class).cents()).isEqualTo(100 * payments);
     }
 

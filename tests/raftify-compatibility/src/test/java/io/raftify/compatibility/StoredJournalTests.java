@@ -62,6 +62,7 @@ class StoredJournalTests {
         try (LocalCluster cluster = new LocalCluster(work, Bank.class)) {
             cluster.start("n1", LocalCluster.MEMBERS, recording.options());
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cluster.node("n1").resume(true, LocalCluster.TIMEOUT).join();
 
             assertWhole(cluster, recording, 0);
         }

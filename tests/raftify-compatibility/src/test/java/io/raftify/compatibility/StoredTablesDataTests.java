@@ -146,6 +146,7 @@ class StoredTablesDataTests {
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
             cluster.start("n1", LocalCluster.MEMBERS, beans);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cluster.node("n1").resume(false, LocalCluster.TIMEOUT).join();
             assertWhole(cluster, List.of("n1"), baseline, recording.level());
             assertThat(cluster.node("n1").formatLevel()).isEqualTo(highest);
         }
@@ -170,6 +171,7 @@ class StoredTablesDataTests {
         try (LocalCluster cluster = new LocalCluster(work.resolve("restored"))) {
             cluster.start("n1", LocalCluster.MEMBERS, options);
             cluster.node("n1").recover().get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cluster.node("n1").resume(false, LocalCluster.TIMEOUT).join();
             assertWhole(cluster, List.of("n1"), baseline, level);
             assertThat(cluster.node("n1").formatLevel()).isEqualTo(4);
         }

@@ -172,7 +172,7 @@ public abstract class Journal<E> {
      *
      * @param from the position that the receiver has stored with the entry before the first adopted one, or else {@link Position#START}.
      *     Read it from the receiver. The result of {@link #lastPosition} would hide entries that the receiver lacks, and discard them
-     * @param to the position of the last adopted entry, which must end its command
+     * @param to the position of the last adopted entry. The last adoption must reach the receiver's position
      * @param count the number of adopted entries
      * @return false if the journal is at {@code to} already. The calling command must then change nothing
      * @throws IllegalArgumentException if the count shows a gap in the adopted entries
@@ -182,10 +182,9 @@ public abstract class Journal<E> {
     public boolean continueAfter(Position from, Position to, long count, @Nullable CommandContext context) {
         CommandContext command = requireAtomic(context);
         if (count < 0 || to.number() - from.number() != count || (count == 0 && !from.equals(to))) {
-            throw new IllegalArgumentException(
-                    "The journal '" + name + "' has adopted nothing: " + count
-                            + " entries do not lead from " + from + " to " + to
-                            + ". Read all of the receiver's entries in that range, including any that it has set aside as rejected.");
+            throw new IllegalArgumentException("The journal '" + name + "' has adopted nothing: " + count
+                    + " entries do not lead from " + from + " to " + to
+                    + ". Read all of the receiver's entries in that range.");
         }
         if (last.equals(to)) {
             return false;

@@ -35,7 +35,7 @@ final class Auditor implements AutoCloseable {
             reading = jdbc.sql("""
                     SELECT (SELECT coalesce(sum(cents), 0) FROM balances) AS balances,
                            (SELECT coalesce(sum(cents), 0) FROM postings) AS postings,
-                           (SELECT coalesce(max(number), 0) FROM history) - split_part(last_position, ':', 1)::bigint AS beyond_position
+                           (SELECT coalesce(max(number), 0) FROM postings) - split_part(last_position, ':', 1)::bigint AS beyond_position
                     FROM raftify_journal
                     """).query(Reading.class).single();
         } catch (DataAccessResourceFailureException duringOutage) {

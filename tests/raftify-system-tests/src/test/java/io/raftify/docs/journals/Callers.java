@@ -25,7 +25,7 @@ final class Callers implements AutoCloseable {
     /** Leaves CPU time for a member that starts. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
-    private record Transfer(Posting debit, Posting credit) {}
+    private record Transfer(Amount debit, Amount credit) {}
 
     private final ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     private final List<Future<?>> running = new ArrayList<>();
@@ -58,7 +58,7 @@ final class Callers implements AutoCloseable {
             assertThat(member.isRunning()).isTrue();
             member.post(path);
         });
-        return new Transfer(new Posting(from, -cents), new Posting(to, cents));
+        return new Transfer(new Amount(from, -cents), new Amount(to, cents));
     }
 
     void awaitMore() {
@@ -78,7 +78,7 @@ final class Callers implements AutoCloseable {
         }
     }
 
-    void assertEachTransferIsOnceAndInOrderIn(List<Posting> rows) {
+    void assertEachTransferIsOnceAndInOrderIn(List<Amount> rows) {
         assertThat(rows).hasSize(2 * answered());
         List<Transfer> stored = IntStream.range(0, answered())
                 .mapToObj(i -> new Transfer(rows.get(2 * i), rows.get(2 * i + 1)))

@@ -46,12 +46,12 @@ import org.springframework.util.function.ThrowingConsumer;
 class JdbcJournalReceiverTests {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final List<Posting> TRANSFER = List.of(new Posting(1, -5), new Posting(2, 5));
-    private static final Batch<Posting> BATCH = new Batch<>(
+    private static final List<Amount> TRANSFER = List.of(new Amount(1, -5), new Amount(2, 5));
+    static final Batch<Posting> BATCH = new Batch<>(
             Position.START,
             List.of(
-                    new Entry<>(new Position(1, 0xa), Instant.EPOCH, TRANSFER.get(0), false),
-                    new Entry<>(new Position(2, 0xb), Instant.EPOCH, TRANSFER.get(1), true)));
+                    new Entry<>(new Position(1, 0xa), Instant.EPOCH, new Posting(1, -5, -5), false),
+                    new Entry<>(new Position(2, 0xb), Instant.EPOCH, new Posting(2, 5, 5), true)));
 
     private static Postgres postgres;
 

@@ -1,6 +1,5 @@
 package io.raftify.docs.journals;
 
-import static io.raftify.docs.journals.Tables.FORBIDDEN_ACCOUNT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
@@ -123,7 +122,6 @@ class JournalFaultTests {
 
             awaitEqualBooks();
             callers.assertEachTransferIsOnceAndInOrderIn(tables.rowsOf("postings"));
-            assertThat(tables.rowsOf("rejects")).isEmpty();
         }
     }
 
@@ -141,7 +139,7 @@ class JournalFaultTests {
             callers.awaitMore();
             callers.finish();
             awaitEqualBooks();
-            List<Posting> beforeRestore = tables.rowsOf("postings");
+            List<Amount> beforeRestore = tables.rowsOf("postings");
             callers.assertEachTransferIsOnceAndInOrderIn(beforeRestore);
 
             postgres.crash();
@@ -154,19 +152,16 @@ class JournalFaultTests {
     }
 
     @Test
-    void restoredClusterAdoptsTheNewerEntriesIncludingTheRejectedOnes() throws Exception {
-        tables.addConstraint();
+    void restoredClusterAdoptsTheNewerEntries() throws Exception {
         startCluster("cluster", 1);
         transfer(1, 2, 100);
         awaitEqualBooks();
         byte[] backup = leader().backup();
-        transfer(2, FORBIDDEN_ACCOUNT, 7);
-        // The adoption needs two steps, and the first would end inside this command.
+        // The adoption needs two steps, and the first ends inside this command.
         leader().post("/pay-out/1100");
         transfer(2, 3, 30);
         Books lost = awaitSent();
-        assertThat(tables.rowsOf("rejects")).hasSize(2);
-        List<Posting> expected = new ArrayList<>(tables.rowsOf("history"));
+        List<Amount> expected = new ArrayList<>(tables.rowsOf("postings"));
 
         restoreCluster(backup);
         assertThatException()
@@ -179,8 +174,8 @@ class JournalFaultTests {
         assertThat(books()).isEqualTo(lost);
         transfer(3, 4, 5);
         awaitSent();
-        expected.addAll(List.of(new Posting(3, -5), new Posting(4, 5)));
-        assertThat(tables.rowsOf("history")).isEqualTo(expected);
+        expected.addAll(List.of(new Amount(3, -5), new Amount(4, 5)));
+        assertThat(tables.rowsOf("postings")).isEqualTo(expected);
     }
 
     @Test
@@ -204,6 +199,8 @@ class JournalFaultTests {
         kill(members.remove(0));
 
         startCluster("new", 1);
+        assertThat(awaitMismatch()).contains("the journal has no entries");
+        assertThatException().isThrownBy(() -> transfer(2, 3, 30)).withMessageContaining("first entry");
         leader().post("/import");
         transfer(2, 3, 30);
 
@@ -238,8 +235,7 @@ class JournalFaultTests {
         transfer(1, 2, 5);
 
         awaitEqualBooks();
-        assertThat(tables.rowsOf("postings")).contains(new Posting(2, 5));
-        assertThat(tables.rowsOf("rejects")).isEmpty();
+        assertThat(tables.rowsOf("postings")).contains(new Amount(2, 5));
     }
 
     @Test

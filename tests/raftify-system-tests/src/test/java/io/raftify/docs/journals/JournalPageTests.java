@@ -48,7 +48,7 @@ class JournalPageTests {
     private static final String TASK = "postings.send";
     private static final String WARNING = "journalMismatch";
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
-    private static final List<Posting> TRANSFER = List.of(new Posting(1, -5), new Posting(2, 5));
+    private static final List<Amount> TRANSFER = List.of(new Amount(1, -5), new Amount(2, 5));
 
     private static Postgres postgres;
 
@@ -174,7 +174,7 @@ class JournalPageTests {
     /** PostgreSQL rolls back such a transaction, although its commit returns normally. */
     @Test
     void transactionWhoseFailedStatementIsIgnoredLosesNothing() {
-        assertNothingIsLostIf("is at 0:0 after it has stored", entries -> {
+        assertNothingIsLostIf("current transaction is aborted", entries -> {
             plain.insert(entries);
             try {
                 plain.insert(entries);
@@ -207,20 +207,29 @@ class JournalPageTests {
     }
 
     @Test
-    void rejectedEntryStopsTheJournalUntilItsWholeCommandIsSetAside() {
+    void rejectedCommandStopsTheJournalUntilTheDatabaseCanStoreIt() {
         tables.addConstraint();
         transfer(3, FORBIDDEN_ACCOUNT);
         transfer(1, 2);
         assertThat(postings.unsent()).isEqualTo(4);
-        assertThat(tables.rowsOf("postings")).isEmpty();
+        assertThat(node.warnings().get("journalBlocked")).contains("entries 1:", " to 2:", "postings_account_check");
 
-        receiver.inserting = new RejectingTable(postings, transactions, jdbc)::insert;
+        tables.execute("ALTER TABLE postings DROP CONSTRAINT postings_account_check");
         endBackoff();
 
-        assertThat(postings.unsent()).isZero();
-        assertThat(tables.rowsOf("rejects")).containsExactly(new Posting(3, -5), new Posting(FORBIDDEN_ACCOUNT, 5));
-        assertThat(tables.rowsOf("postings")).isEqualTo(TRANSFER);
-        assertThat(tables.balances()).containsOnlyKeys(1L, 2L);
+        assertThat(tables.rowsOf("postings")).hasSize(4);
+        assertThat(node.warnings()).isEmpty();
+        assertBooksAreEqual();
+    }
+
+    @Test
+    void nextEntryOverwritesAManualUpdate() {
+        transfer(1, 2);
+        tables.execute("UPDATE balances SET cents = 1000 WHERE account = 2");
+
+        transfer(1, 2);
+
+        assertBooksAreEqual();
     }
 
     @Test

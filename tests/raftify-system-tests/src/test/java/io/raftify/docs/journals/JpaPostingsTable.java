@@ -2,7 +2,6 @@ package io.raftify.docs.journals;
 
 import io.raftify.replication.journal.JdbcJournalReceiver;
 import io.raftify.replication.journal.Journal.Entry;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -28,11 +27,9 @@ class JpaPostingsTable extends JdbcJournalReceiver<Posting> {
 
         String position = "";
 
-        @Column(name = "ends_command")
-        boolean endsCommand;
-
         long account;
         long cents;
+        long balance;
     }
 
     @Entity
@@ -67,11 +64,11 @@ class JpaPostingsTable extends JdbcJournalReceiver<Posting> {
             PostingRow row = new PostingRow();
             row.number = entry.position().number();
             row.position = entry.position().toString();
-            row.endsCommand = entry.endsCommand();
             row.account = entry.value().account();
             row.cents = entry.value().cents();
+            row.balance = entry.value().balance();
             entities.persist(row);
-            balanceOf(row.account).cents += row.cents;
+            balanceOf(row.account).cents = row.balance;
         }
     }
 

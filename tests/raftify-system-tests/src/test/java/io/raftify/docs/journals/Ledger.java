@@ -28,22 +28,22 @@ class Ledger {
 
     @ReplicatedCommand("ledger.transfer")
     public void transfer(@IdempotencyKey String request, long from, long to, long cents, CommandContext context) {
-        post(new Posting(from, -cents), context);
-        post(new Posting(to, cents), context);
+        post(from, -cents, context);
+        post(to, cents, context);
     }
 
-    private void post(Posting posting, CommandContext context) {
+    private void post(long account, long cents, CommandContext context) {
         if (closed) {
             throw new IllegalStateException("The ledger is closed.");
         }
-        balances.merge(posting.account(), posting.cents(), Long::sum);
-        postings.add(posting, context);
+        long balance = balances.merge(account, cents, Long::sum);
+        postings.add(new Posting(account, cents, balance), context);
     }
 
     @ReplicatedCommand("ledger.adopt")
     public void adopt(Position from, Position to, List<Posting> newer, CommandContext context) {
         if (postings.continueAfter(from, to, newer.size(), context)) {
-            newer.forEach(posting -> balances.merge(posting.account(), posting.cents(), Long::sum));
+            newer.forEach(posting -> balances.put(posting.account(), posting.balance()));
         }
     }
 
@@ -64,9 +64,9 @@ class Ledger {
     /** Pays one cent from the bank to each of that many accounts. */
     @ReplicatedCommand(value = "ledger.pay-out", timeout = "1m")
     public void payOut(int accounts, CommandContext context) {
-        post(new Posting(BANK, -accounts), context);
+        post(BANK, -accounts, context);
         for (long account = 1; account <= accounts; account++) {
-            post(new Posting(account, 1), context);
+            post(account, 1, context);
         }
     }
 
@@ -78,8 +78,8 @@ class Ledger {
     @ReplicatedTimer("ledger.fee")
     void fee(String account, CommandContext context) {
         if (!closed) {
-            post(new Posting(Long.parseLong(account), -1), context);
-            post(new Posting(BANK, 1), context);
+            post(Long.parseLong(account), -1, context);
+            post(BANK, 1, context);
             context.schedule("ledger.fee", account, BETWEEN_FEES);
         }
     }

@@ -48,7 +48,7 @@ public class LedgerApplication {
     private static final AtomicInteger RELEASED = new AtomicInteger();
 
     /** Stops where the test has set a breakpoint: while it holds the position's row, or after its commit. */
-    static class HeldTable extends RejectingTable {
+    static class HeldTable extends PostingsTable {
 
         HeldTable(Postings postings, PlatformTransactionManager transactions, JdbcClient jdbc) {
             super(postings, transactions, jdbc);

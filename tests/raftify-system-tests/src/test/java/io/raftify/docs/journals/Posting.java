@@ -1,3 +1,3 @@
 package io.raftify.docs.journals;
 
-record Posting(long account, long cents) {}
+record Posting(long account, long cents, long balance) {}

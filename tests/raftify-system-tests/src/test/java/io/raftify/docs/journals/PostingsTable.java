@@ -12,7 +12,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 @Component
 class PostingsTable extends JdbcJournalReceiver<Posting> {
 
-    final JdbcClient jdbc;
+    private final JdbcClient jdbc;
 
     PostingsTable(Postings postings, PlatformTransactionManager transactions, JdbcClient jdbc) {
         super(postings, "postings", transactions);
@@ -22,18 +22,15 @@ class PostingsTable extends JdbcJournalReceiver<Posting> {
     @Override
     protected void insert(List<Entry<Posting>> entries) {
         for (Entry<Posting> entry : entries) {
-            write("postings", entry);
+            Posting posting = entry.value();
+            jdbc.sql("INSERT INTO postings VALUES (?, ?, ?, ?, ?)")
+                    .params(entry.position().number(), entry.position().toString())
+                    .params(posting.account(), posting.cents(), posting.balance())
+                    .update();
             jdbc.sql("""
-                    INSERT INTO balances VALUES (:account, :cents)
-                    ON CONFLICT (account) DO UPDATE SET cents = balances.cents + :cents
-                    """).paramSource(entry.value()).update();
+                    INSERT INTO balances VALUES (:account, :balance)
+                    ON CONFLICT (account) DO UPDATE SET cents = :balance
+                    """).paramSource(posting).update();
         }
-    }
-
-    void write(String table, Entry<Posting> entry) {
-        jdbc.sql("INSERT INTO " + table + " VALUES (?, ?, ?, ?, ?)")
-                .params(entry.position().number(), entry.position().toString(), entry.endsCommand())
-                .params(entry.value().account(), entry.value().cents())
-                .update();
     }
 }

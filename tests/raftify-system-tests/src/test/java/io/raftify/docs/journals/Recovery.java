@@ -10,14 +10,14 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The page's procedures for a journal and a database that no longer match. */
 class Recovery {
 
-    record Row(String position, long account, long cents) {
+    record Row(String position, long account, long cents, long balance) {
 
         Position at() {
             return Position.parse(position);
         }
 
         Posting posting() {
-            return new Posting(account, cents);
+            return new Posting(account, cents, balance);
         }
     }
 
@@ -46,7 +46,7 @@ class Recovery {
         for (List<Row> rows = nextRows(); !rows.isEmpty(); rows = nextRows()) {
             List<Posting> newer = rows.stream().map(Row::posting).toList();
             Position from = storedPositionOf(postings.lastNumber());
-            ledger.adopt(from, rows.get(rows.size() - 1).at(), newer, null);
+            ledger.adopt(from, rows.getLast().at(), newer, null);
         }
         Position stored = table.position();
         Position last = postings.lastPosition();
@@ -57,9 +57,10 @@ class Recovery {
 
     private List<Row> nextRows() {
         return jdbc.sql("""
-                SELECT * FROM history WHERE number > :last AND number <= coalesce(
-                    (SELECT min(number) FROM history WHERE ends_command AND number > :last + 1000), :last + 1000)
-                ORDER BY number
+                SELECT * FROM (
+                    SELECT *, sum(octet_length(postings::text)) OVER (ORDER BY number) AS bytes
+                    FROM postings WHERE number > :last ORDER BY number LIMIT 1000) AS page
+                WHERE bytes <= 100000 OR number = :last + 1 ORDER BY number
                 """)
                 .param("last", postings.lastNumber())
                 .query(Row.class)
@@ -67,17 +68,14 @@ class Recovery {
     }
 
     private Position storedPositionOf(long number) {
-        String sql = "SELECT * FROM history WHERE number = ?";
+        String sql = "SELECT * FROM postings WHERE number = ?";
         return number == 0
                 ? Position.START
                 : jdbc.sql(sql).param(number).query(Row.class).single().at();
     }
 
     void importIntoNewCluster() {
-        jdbc.sql("""
-                SELECT account, sum(cents) AS cents
-                FROM (TABLE balances UNION ALL SELECT account, cents FROM rejects) AS amounts GROUP BY account
-                """)
+        jdbc.sql("SELECT * FROM balances")
                 .query(Balance.class)
                 .list()
                 .forEach(balance -> ledger.importBalance(balance.account(), balance.cents()));
@@ -92,13 +90,12 @@ class Recovery {
             jdbc.sql("UPDATE raftify_journal SET last_position = ? WHERE name = 'postings'")
                     .param(last.toString())
                     .update();
-            jdbc.sql("DELETE FROM postings; DELETE FROM rejects; DELETE FROM balances")
-                    .update();
+            jdbc.sql("DELETE FROM postings; DELETE FROM balances").update();
             ledger.balances()
                     .forEach((account, cents) -> jdbc.sql("INSERT INTO balances VALUES (?, ?)")
                             .params(account, cents)
                             .update());
-            jdbc.sql("INSERT INTO postings VALUES (?, ?, true, 0, 0)")
+            jdbc.sql("INSERT INTO postings VALUES (?, ?, 0, 0, 0)")
                     .params(last.number(), last.toString())
                     .update();
         });

@@ -43,9 +43,9 @@ record Tables(JdbcClient jdbc) {
     }
 
     /** Leaves out the row without an amount, which only holds the position at which the history begins. */
-    List<Posting> rowsOf(String table) {
+    List<Amount> rowsOf(String table) {
         return jdbc.sql("SELECT account, cents FROM " + table + " WHERE cents <> 0 ORDER BY number")
-                .query(Posting.class)
+                .query(Amount.class)
                 .list();
     }
 

@@ -2,7 +2,6 @@ package io.raftify.docs.moving;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.annotation.LeaderEffect;
 import io.raftify.docs.moving.Posting.Kind;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.journal.Journal;
@@ -29,7 +28,7 @@ class AdoptedRunTests {
 
     private static final long SAVINGS = 3 * Payments.CENTS_PER_INTEREST;
 
-    static class Database implements JournalReceiver<Posting> {
+    static class Database implements JournalReceiver<Change> {
 
         private final Postings postings;
         private volatile Position position = Position.START;
@@ -39,7 +38,7 @@ class AdoptedRunTests {
         }
 
         @Override
-        public Journal<Posting> journal() {
+        public Journal<Change> journal() {
             return postings;
         }
 
@@ -49,13 +48,8 @@ class AdoptedRunTests {
         }
 
         @Override
-        public void store(Batch<Posting> batch) {
+        public void store(Batch<Change> batch) {
             position = batch.to();
-        }
-
-        @LeaderEffect("payments.write-hold")
-        public void writeHold(String key) {
-            throw new AssertionError("No hold exists, but " + key + " is written.");
         }
 
         void setPosition(Position position) {

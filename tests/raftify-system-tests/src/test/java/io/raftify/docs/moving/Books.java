@@ -23,7 +23,7 @@ record Books(JdbcClient jdbc) {
                 INSERT INTO account SELECT %3$d, -sum(cents) FROM account;
                 INSERT INTO account VALUES (%4$d, 0);
                 INSERT INTO posting (kind, account, cents, hold, reference, time)
-                SELECT 'CAPTURE', id, cents, 0, '', now() FROM account;
+                SELECT 'CAPTURE', id, cents, NULL, '', now() FROM account;
                 """.formatted(LAST_CALLER, SAVERS, Payments.BANK, Payments.CLEARING));
     }
 

@@ -12,9 +12,7 @@ record Hold(long id, String reference, long account, long cents, Instant deadlin
     enum Status {
         OPEN,
         CAPTURED,
-        EXPIRED,
-        /** Only in the table: the hold was lost with a cluster, before any of its postings had reached the database. */
-        LOST
+        EXPIRED
     }
 
     Hold with(Status next) {

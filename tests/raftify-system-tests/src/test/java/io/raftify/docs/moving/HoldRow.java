@@ -7,7 +7,6 @@ import jakarta.persistence.Enumerated;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 @Entity
 @Table(name = "hold")
@@ -22,26 +21,17 @@ class HoldRow {
     Instant deadline = Instant.EPOCH;
 
     @Enumerated(EnumType.STRING)
-    Status status = Status.LOST;
-
-    long position;
+    Status status = Status.OPEN;
 
     HoldRow() {}
 
-    HoldRow(long id) {
-        this.id = id;
-    }
-
-    /** Without a hold, the row becomes a tombstone. */
-    void set(@Nullable Hold hold, long newPosition) {
-        position = newPosition;
-        status = hold == null ? Status.LOST : hold.status();
-        if (hold != null) {
-            reference = hold.reference();
-            account = hold.account();
-            cents = hold.cents();
-            deadline = hold.deadline();
-        }
+    HoldRow(Hold hold) {
+        id = hold.id();
+        reference = hold.reference();
+        account = hold.account();
+        cents = hold.cents();
+        deadline = hold.deadline();
+        status = hold.status();
     }
 
     Hold toHold() {

@@ -7,13 +7,11 @@ import io.raftify.replication.BulkImport;
 import io.raftify.replication.journal.Journal.Position;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -105,8 +103,8 @@ class Move {
     }
 
     private long highestHoldId() {
-        return entities.createQuery("SELECT coalesce(max(id), 0) FROM HoldRow", Long.class)
-                .getSingleResult();
+        String sql = "SELECT greatest(max(id), (SELECT last_value FROM hold_id_seq)) FROM hold";
+        return (Long) entities.createNativeQuery(sql, Long.class).getSingleResult();
     }
 
     private Instant lastInterestRun() {
@@ -116,31 +114,27 @@ class Move {
         return last == null ? Instant.EPOCH : last;
     }
 
-    /** Follows the restore of journals.md, and then that of database.md. */
+    /** Follows the restore of journals.md. */
     void adopt() {
-        for (List<PostingRow> rows = newerCommands(); !rows.isEmpty(); rows = newerCommands()) {
+        for (List<PostingRow> rows = newerRows(); !rows.isEmpty(); rows = newerRows()) {
             payments.adopt(
                     storedPositionOf(postings.lastNumber()),
-                    rows.get(rows.size() - 1).at(),
+                    rows.getLast().at(),
                     rows.stream().map(PostingRow::toPosting).toList(),
                     null);
         }
-        pages(this::holdsAfter).forEach(page -> {
-            TreeSet<Long> ids = new TreeSet<>(page.rows().keySet());
-            ids.addAll(payments.holds(page.after(), page.last()).keySet());
-            payments.writeAgain(new ArrayList<>(ids), null);
-        });
     }
 
-    private List<PostingRow> newerCommands() {
-        return entities.createQuery("""
-                        FROM PostingRow WHERE number > :last AND number <= coalesce(
-                            (SELECT min(p.number) FROM PostingRow p WHERE p.endsCommand = true AND p.number > :page), :page)
-                        ORDER BY number
+    private List<PostingRow> newerRows() {
+        List<?> rows = entities.createNativeQuery("""
+                        SELECT * FROM (
+                            SELECT *, sum(octet_length(posting::text)) OVER (ORDER BY number) AS bytes
+                            FROM posting WHERE number > :last ORDER BY number LIMIT 1000) AS page
+                        WHERE bytes <= 100000 OR number = :last + 1 ORDER BY number
                         """, PostingRow.class)
                 .setParameter("last", postings.lastNumber())
-                .setParameter("page", postings.lastNumber() + PAGE)
                 .getResultList();
+        return rows.stream().map(PostingRow.class::cast).toList();
     }
 
     private Position storedPositionOf(long number) {

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClientException;
 import tools.jackson.databind.JsonNode;
@@ -82,11 +85,11 @@ class MoveTests {
         Runtime.getRuntime().addShutdownHook(onExit);
         postgres.create();
         books = new Books(postgres.jdbc());
-        books.create();
-        books.execute("CREATE ROLE writers; CREATE ROLE newcomers");
-        oldUrl = postgres.createUser("payments_old", "writers");
-        newUrl = postgres.createUser("payments_new", "newcomers");
-        grantAllTables();
+        books.execute("CREATE ROLE users");
+        oldUrl = postgres.createUser("payments_old", "users");
+        newUrl = postgres.createUser("payments_new", "users");
+        books.execute("GRANT CREATE ON SCHEMA public TO payments_old");
+        new Books(JdbcClient.create(new DriverManagerDataSource(oldUrl))).create();
         for (int i = 1; i <= MEMBERS; i++) {
             peers.add("--raftify.cluster.peers.n" + i + "=127.0.0.1:" + FreePorts.one());
         }
@@ -120,6 +123,9 @@ class MoveTests {
                     SQL.matcher(page).results().findFirst().orElseThrow().group(1);
             migration.lines().forEach(books::execute);
             goLive(traffic);
+            assertUnstorableHoldsAreRefused();
+            killAndRestartTheLeader(traffic);
+            runTheNextMigration();
             audit(traffic);
         }
         assertThatException().isThrownBy(() -> step("/import-accounts")).withMessageContaining("not CLOSED");
@@ -137,8 +143,8 @@ class MoveTests {
             audit(traffic);
         }
 
-        restore(loseTheClusterAfterABackup());
-        try (Traffic traffic = new Traffic(instances, SEED + 40)) {
+        try (Traffic traffic = new Traffic(instances, SEED + 30)) {
+            restore(loseTheClusterAfterABackup(traffic));
             long runs = books.interestRuns();
             traffic.awaitMore();
             patiently().until(() -> books.interestRuns() > runs);
@@ -156,13 +162,12 @@ class MoveTests {
         books.execute("DELETE FROM account WHERE id = 1000000");
         long openAtTheMove = Objects.requireNonNull(old).hold("open-" + clusters, 1, 5, Duration.ofSeconds(1));
         traffic.awaitMore();
-        assertThat(progress().unwritten()).as("the effects of the import").isZero();
+        assertThat(progress().entries()).as("the entries of the import").isZero();
         assertThatException().isThrownBy(() -> step("/open")).withMessageContaining("do not hold the tables' data");
 
         stopOldVersion();
         step("/import-changes");
         assertThat(rowsAreEqual()).isTrue();
-        follow("UPDATE hold SET position = -1 WHERE position > -1");
         step("/open");
         earlierClusters.add(backUpNow().split("/", -1)[1]);
 
@@ -170,36 +175,77 @@ class MoveTests {
         patiently().until(() -> books.count("hold WHERE status = 'EXPIRED' AND id = " + openAtTheMove) == 1);
     }
 
+    private void assertUnstorableHoldsAreRefused() {
+        Service service = new Service.Member(members.get(1));
+        for (String reference : List.of("zero\0byte", "x".repeat(65))) {
+            assertThatException()
+                    .isThrownBy(() -> service.hold(reference, 1, 5, SHORT_HOLD))
+                    .withMessageContaining("no zero byte");
+        }
+        assertThatException()
+                .isThrownBy(() -> service.hold("nobody", 999_999, 5, SHORT_HOLD))
+                .withMessageContaining("no account");
+    }
+
+    private void killAndRestartTheLeader(Traffic traffic) {
+        ShopProcess leader = patiently()
+                .until(
+                        () -> members.stream()
+                                .filter(member -> progressOf(member).leads())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        leader.process().kill();
+        leader.process().awaitExit();
+        traffic.awaitMore();
+        leader.start();
+        awaitReady(leader);
+    }
+
+    private void runTheNextMigration() {
+        JdbcClient.create(new DriverManagerDataSource(newUrl))
+                .sql("ALTER TABLE hold ADD COLUMN note text; CREATE TABLE later (id bigint)")
+                .update();
+    }
+
     private void goBack() {
+        long open = new Service.Member(members.get(0)).hold("open-at-the-way-back", 1, 5, Duration.ofHours(1));
         patiently().until(() -> members.get(0).post("/close", Map.of(), Boolean.class));
         awaitWritten();
         assertThat(rowsAreEqual()).isTrue();
         killMembers();
         follow("ALTER ROLE payments_new NOLOGIN");
         awaitNoSessionOf("payments_new");
-        String raiseSequence = "SELECT setval('hold_id_seq', max(id)) FROM hold";
+        String raiseSequence =
+                "SELECT setval('hold_id_seq', greatest(max(id), (SELECT last_value FROM hold_id_seq))) FROM hold";
         assertThat(page).contains(raiseSequence);
         books.jdbc().sql(raiseSequence).query(Long.class).single();
         startOldVersion();
+        assertThat(Objects.requireNonNull(old).capture(open, 2)).isTrue();
+        answered.add("open-at-the-way-back");
+        JdbcClient.create(new DriverManagerDataSource(oldUrl))
+                .sql("DROP TABLE later")
+                .update();
     }
 
     /** In the backup, a hold is open and an interest run is ahead. Afterwards, the hold is captured and the run is paid. */
-    private String loseTheClusterAfterABackup() throws Exception {
+    private String loseTheClusterAfterABackup(Traffic traffic) {
         Service service = instances.get(0);
-        String backup;
-        Instant deadline;
-        try (Traffic traffic = new Traffic(instances, SEED + 30)) {
-            traffic.awaitMore();
-            long hold = service.hold("captured-later", 1, 7, SHORT_HOLD);
-            deadline = Instant.now().plus(SHORT_HOLD);
-            backup = backUpNow();
-            assertThat(service.capture(hold, 2)).isTrue();
-            answered.add("captured-later");
-            long runs = books.interestRuns();
-            patiently().until(() -> books.interestRuns() > runs + 1);
-            audit(traffic);
-        }
+        traffic.awaitMore();
+        long hold = service.hold("captured-later", 1, 7, SHORT_HOLD);
+        Instant deadline = Instant.now().plus(SHORT_HOLD);
+        String backup = backUpNow();
+        assertThat(service.capture(hold, 2)).isTrue();
+        answered.add("captured-later");
+        long runs = books.interestRuns();
+        patiently().until(() -> books.interestRuns() > runs + 1);
+
+        // A payment that is in neither the backup nor the database is lost with the cluster, so the callers wait a
+        // moment.
+        traffic.pause();
+        awaitWritten();
         killMembers();
+        traffic.proceed();
         awaitNoSessionOf("payments_new");
         patiently().until(() -> Instant.now().isAfter(deadline));
         return backup;
@@ -207,6 +253,7 @@ class MoveTests {
 
     private void restore(String backup) throws Exception {
         startCluster("--raftify.backup.restore=" + backup);
+        admitCallers();
         assertPaused();
 
         // Neither another leader nor a restart without any property ends the pause.
@@ -232,7 +279,6 @@ class MoveTests {
         for (ShopProcess member : members) {
             patiently().untilAsserted(() -> member.get("/actuator/health/readiness", String.class));
         }
-        admitCallers();
     }
 
     private void assertPaused() {
@@ -282,11 +328,6 @@ class MoveTests {
     private void follow(String statement) {
         assertThat(page).contains(statement.replaceFirst(".* (\\w*LOGIN)$", "$1"));
         books.execute(statement);
-    }
-
-    private void grantAllTables() {
-        books.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO writers");
-        books.execute("GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO writers");
     }
 
     /** Starts on empty disks. */
@@ -343,7 +384,7 @@ class MoveTests {
     }
 
     private void awaitWritten() {
-        patiently().untilAsserted(() -> assertThat(progress()).matches(now -> now.isSent() && now.unwritten() == 0));
+        patiently().untilAsserted(() -> assertThat(progress()).matches(Progress::isSent));
     }
 
     private Progress progress() {

@@ -17,9 +17,11 @@ final class OldVersion implements Service, AutoCloseable {
     static final String TABLES = """
             CREATE TABLE account (id bigint PRIMARY KEY, cents bigint NOT NULL);
             CREATE TABLE hold (
-                id bigserial PRIMARY KEY, reference text NOT NULL, account bigint, cents bigint, deadline timestamptz, status text);
+                id bigserial PRIMARY KEY, reference varchar(64) NOT NULL, account bigint REFERENCES account,
+                cents bigint, deadline timestamptz, status text);
             CREATE TABLE posting (
-                id bigserial PRIMARY KEY, kind text, account bigint, cents bigint, hold bigint, reference text, time timestamptz);
+                id bigserial PRIMARY KEY, kind text, account bigint REFERENCES account, cents bigint,
+                hold bigint REFERENCES hold, reference varchar(64), time timestamptz);
             """;
 
     private final HikariDataSource pool = new HikariDataSource();

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The bean of moving.md. */
 class Payments {
@@ -44,8 +43,7 @@ class Payments {
 
     enum Mode {
         CLOSED,
-        OPEN,
-        DRAINING
+        OPEN
     }
 
     @ReplicatedState
@@ -91,15 +89,19 @@ class Payments {
         }
     }
 
-    private void refuseIfClosed() {
-        if (mode == Mode.CLOSED) {
-            throw new IllegalStateException("The payments are closed.");
+    private void requireStorable(String reference, long account) {
+        if (reference.length() > 64 || reference.indexOf(0) >= 0) {
+            throw new IllegalArgumentException("A reference has at most 64 characters, and no zero byte.");
+        }
+        if (account <= 0 || !balances.containsKey(account)) {
+            throw new IllegalArgumentException("There is no account " + account + ".");
         }
     }
 
     @ReplicatedCommand("payments.hold")
     public long hold(String reference, long account, long cents, Duration time, CommandContext context) {
-        refuseIfClosed();
+        require(Mode.OPEN);
+        requireStorable(reference, account);
         Optional<Long> earlier = byReference
                 .get(new ByReference(reference))
                 .map(Map.Entry::getKey)
@@ -107,7 +109,6 @@ class Payments {
         if (earlier.isPresent()) {
             return earlier.get();
         }
-        require(Mode.OPEN);
         Hold hold = new Hold(
                 lastHoldId + 1, reference, account, cents, context.time().plus(time), Status.OPEN);
         book(Kind.HOLD, hold, account, -cents, context);
@@ -117,11 +118,12 @@ class Payments {
     /** Returns whether the hold is captured. */
     @ReplicatedCommand("payments.capture")
     public boolean capture(long id, long payee, CommandContext context) {
-        refuseIfClosed();
+        require(Mode.OPEN);
         Hold hold = holds.get(id);
         if (hold == null || hold.status() != Status.OPEN) {
             return hold != null && hold.status() == Status.CAPTURED;
         }
+        requireStorable(hold.reference(), payee);
         book(Kind.CAPTURE, hold, payee, hold.cents(), context);
         return true;
     }
@@ -129,7 +131,7 @@ class Payments {
     @ReplicatedTimer("payments.expire")
     void expire(String key, CommandContext context) {
         Hold hold = holds.get(Long.parseLong(key));
-        if (hold != null && hold.status() == Status.OPEN) {
+        if (mode == Mode.OPEN && hold != null && hold.status() == Status.OPEN) {
             book(Kind.REVERSAL, hold, hold.account(), hold.cents(), context);
         }
     }
@@ -141,7 +143,7 @@ class Payments {
 
     private void post(Posting posting, CommandContext context) {
         apply(posting, context);
-        postings.add(posting, context);
+        postings.add(new Change(posting, balances.get(posting.account()), holds.get(posting.hold())), context);
     }
 
     /** Commands and the adoption change the state only here. */
@@ -169,7 +171,6 @@ class Payments {
 
     private void save(Hold hold, CommandContext context) {
         String key = Long.toString(hold.id());
-        context.schedule("payments.write-hold", key, Duration.ZERO);
         if (hold.status() == Status.OPEN) {
             context.scheduleAt("payments.expire", key, hold.deadline());
         } else {
@@ -242,11 +243,11 @@ class Payments {
         return byStatus.get(new ByStatus(Status.OPEN)).map(Map.Entry::getValue);
     }
 
+    /** Returns false while an interest run is under way, which the old version could not finish. */
     @ReplicatedCommand("payments.close")
     public boolean close() {
-        boolean isBusy = openHolds().findAny().isPresent() || !paidUpTo.isEmpty();
-        if (mode != Mode.CLOSED) {
-            mode = isBusy ? Mode.DRAINING : Mode.CLOSED;
+        if (paidUpTo.isEmpty()) {
+            mode = Mode.CLOSED;
         }
         return mode == Mode.CLOSED;
     }
@@ -256,20 +257,6 @@ class Payments {
         if (postings.continueAfter(from, to, newer.size(), context)) {
             newer.forEach(posting -> apply(posting, context));
         }
-    }
-
-    /** Replaces the effects of a backup, whose positions can be lower than those of the rows. */
-    @ReplicatedCommand("payments.write-again")
-    public void writeAgain(List<Long> holdIds, CommandContext context) {
-        for (long id : holdIds) {
-            context.schedule("payments.write-hold", Long.toString(id), Duration.ZERO);
-            lastHoldId = Math.max(lastHoldId, id);
-        }
-    }
-
-    @ReplicatedQuery
-    public @Nullable Hold find(long id) {
-        return holds.get(id);
     }
 
     @ReplicatedQuery

@@ -2,10 +2,11 @@ package io.raftify.docs.moving;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.raftify.node.RaftNode;
-import io.raftify.replication.PendingTimers;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -28,18 +29,15 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /** The new version of the service, and the routes with which the test drives it. */
 @EnableAutoConfiguration
-@Import({Payments.class, PostingTable.class, HoldTable.class, Move.class})
+@Import({Payments.class, PostingTable.class, Move.class})
 public class PaymentsApplication {
 
     /**
      * What one member sees.
      *
      * @param isSent whether the receiver has the journal's last position
-     * @param unwritten the pending and dead effects for holds
      */
-    record Progress(boolean isSent, long unwritten, Map<String, String> warnings) {}
-
-    private static final String WRITE_HOLD = "payments.write-hold";
+    record Progress(boolean isSent, long entries, boolean leads, Map<String, String> warnings) {}
 
     public static void main(String[] arguments) {
         SpringApplication.run(PaymentsApplication.class, arguments);
@@ -81,17 +79,12 @@ public class PaymentsApplication {
 
     @Bean
     RouterFunction<ServerResponse> routes(
-            Payments payments,
-            Postings postings,
-            PostingTable history,
-            Move move,
-            PendingTimers timers,
-            RaftNode node) {
+            Payments payments, Postings postings, PostingTable history, Move move, RaftNode node) {
         return RouterFunctions.route()
                 .POST(
-                        "/hold/{reference}/{account}/{cents}/{millis}",
+                        "/hold/{hex}/{account}/{cents}/{millis}",
                         answer(in -> payments.hold(
-                                in.pathVariable("reference"),
+                                new String(HexFormat.of().parseHex(in.pathVariable("hex")), StandardCharsets.UTF_8),
                                 number(in, "account"),
                                 number(in, "cents"),
                                 Duration.ofMillis(number(in, "millis")),
@@ -109,8 +102,8 @@ public class PaymentsApplication {
                         "/progress",
                         answer(in -> new Progress(
                                 postings.lastPosition().equals(history.position()),
-                                timers.task(WRITE_HOLD).pending()
-                                        + timers.details(WRITE_HOLD).deadLetters(),
+                                postings.lastNumber(),
+                                node.status().leading(),
                                 node.warnings())))
                 .build();
     }

@@ -1,9 +1,7 @@
 package io.raftify.docs.moving;
 
 import io.raftify.docs.moving.Posting.Kind;
-import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -29,7 +27,9 @@ class PostingRow {
 
     long account;
     long cents;
-    long hold;
+
+    @Nullable Long hold;
+
     String reference = "";
     Instant time = Instant.EPOCH;
 
@@ -37,26 +37,21 @@ class PostingRow {
 
     @Nullable String position;
 
-    @Column(name = "ends_command")
-    @Nullable Boolean endsCommand;
-
     PostingRow() {}
 
-    PostingRow(Entry<Posting> entry) {
-        Posting posting = entry.value();
+    PostingRow(Posting posting, Position at) {
         kind = posting.kind();
         account = posting.account();
         cents = posting.cents();
-        hold = posting.hold();
+        hold = posting.hold() == 0 ? null : posting.hold();
         reference = posting.reference();
         time = posting.time();
-        number = entry.position().number();
-        position = entry.position().toString();
-        endsCommand = entry.endsCommand();
+        number = at.number();
+        position = at.toString();
     }
 
     Posting toPosting() {
-        return new Posting(kind, account, cents, hold, reference, time);
+        return new Posting(kind, account, cents, hold == null ? 0 : hold, reference, time);
     }
 
     Position at() {

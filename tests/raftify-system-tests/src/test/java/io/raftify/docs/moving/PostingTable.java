@@ -6,7 +6,7 @@ import jakarta.persistence.EntityManager;
 import java.util.List;
 import org.springframework.transaction.PlatformTransactionManager;
 
-class PostingTable extends JdbcJournalReceiver<Posting> {
+class PostingTable extends JdbcJournalReceiver<Change> {
 
     private final EntityManager entities;
 
@@ -16,11 +16,14 @@ class PostingTable extends JdbcJournalReceiver<Posting> {
     }
 
     @Override
-    protected void insert(List<Entry<Posting>> entries) {
-        for (Entry<Posting> entry : entries) {
-            entities.persist(new PostingRow(entry));
-            entities.find(AccountRow.class, entry.value().account()).cents +=
-                    entry.value().cents();
+    protected void insert(List<Entry<Change>> entries) {
+        for (Entry<Change> entry : entries) {
+            Change change = entry.value();
+            if (change.hold() != null) {
+                entities.merge(new HoldRow(change.hold()));
+            }
+            entities.find(AccountRow.class, change.posting().account()).cents = change.balance();
+            entities.persist(new PostingRow(change.posting(), entry.position()));
         }
     }
 }

@@ -2,4 +2,4 @@ package io.raftify.docs.moving;
 
 import io.raftify.replication.journal.Journal;
 
-class Postings extends Journal<Posting> {}
+class Postings extends Journal<Change> {}

@@ -1,7 +1,9 @@
 package io.raftify.docs.moving;
 
 import io.raftify.docs.outbox.ShopProcess;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 
 /** What a caller sees of either version. Each method can be repeated, and throws if its outcome is unknown. */
@@ -18,7 +20,8 @@ interface Service {
 
         @Override
         public long hold(String reference, long account, long cents, Duration time) {
-            String path = "/hold/" + reference + "/" + account + "/" + cents + "/" + time.toMillis();
+            String hex = HexFormat.of().formatHex(reference.getBytes(StandardCharsets.UTF_8));
+            String path = "/hold/" + hex + "/" + account + "/" + cents + "/" + time.toMillis();
             return process.post(path, Map.of(), Long.class);
         }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.awaitility.core.ConditionFactory;
@@ -19,7 +20,7 @@ import org.awaitility.core.ConditionFactory;
 /** Callers that pay through any instance of either version, and repeat each call until it is answered. */
 final class Traffic implements AutoCloseable {
 
-    private static final int CALLERS = 3;
+    private static final int CALLERS = 48;
     private static final int ACCOUNTS = 2_000;
     private static final Duration LONG_HOLD = Duration.ofMinutes(10);
     private static final Duration ABANDONED_HOLD = Duration.ofSeconds(2);
@@ -28,6 +29,7 @@ final class Traffic implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     private final List<Future<?>> running = new ArrayList<>();
     private final Set<String> paid = ConcurrentHashMap.newKeySet();
+    private final Semaphore calls = new Semaphore(CALLERS, true);
     private volatile boolean stopped;
 
     /** The list of instances changes while the callers run. */
@@ -60,17 +62,35 @@ final class Traffic implements AutoCloseable {
     private <T> T call(Random random, Function<Service, T> call) {
         return patiently()
                 .ignoreExceptionsInstanceOf(RuntimeException.class)
-                .until(() -> call.apply(instances.get(random.nextInt(instances.size()))), answer -> true);
+                .until(() -> callOnce(instances.get(random.nextInt(instances.size())), call), answer -> true);
+    }
+
+    private <T> T callOnce(Service service, Function<Service, T> call) {
+        calls.acquireUninterruptibly();
+        try {
+            return call.apply(service);
+        } finally {
+            calls.release();
+        }
+    }
+
+    /** Returns when no call is under way. The callers can be in the middle of their payments. */
+    void pause() {
+        calls.acquireUninterruptibly(CALLERS);
+    }
+
+    void proceed() {
+        calls.release(CALLERS);
     }
 
     /** The pause before each call leaves CPU time for a member that starts. */
     private static ConditionFactory patiently() {
-        return await().atMost(Duration.ofMinutes(4)).pollInSameThread().pollInterval(Duration.ofMillis(50));
+        return await().atMost(Duration.ofMinutes(4)).pollInSameThread().pollInterval(Duration.ofMillis(400));
     }
 
     void awaitMore() {
         int before = paid.size();
-        patiently().until(() -> paid.size() >= before + 25);
+        patiently().until(() -> paid.size() >= before + 100);
     }
 
     /** Returns the references of the answered payments, once each caller has finished its last one. */

@@ -6,6 +6,7 @@ import io.raftify.docs.outbox.Tickets.Order;
 import io.raftify.docs.outbox.Tickets.Status;
 import io.raftify.leadership.LeaderOnly;
 import java.util.UUID;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -28,20 +29,26 @@ class OrderTables {
         if (order == null) {
             return;
         }
-        int written = jdbc.sql("""
-                INSERT INTO orders (id, event, status, position) VALUES (?, ?, ?, ?)
-                ON CONFLICT (id) DO UPDATE SET status = excluded.status, position = excluded.position
-                WHERE orders.position <= excluded.position
-                """)
-                .params(order.id(), order.event(), order.status().name(), attempt.position())
+        int updated = jdbc.sql("UPDATE orders SET status = ?, position = ? WHERE id = ? AND position <= ?")
+                .params(order.status().name(), attempt.position(), order.id(), attempt.position())
                 .update();
-        if (written == 0) {
-            throw new IllegalStateException("The row of order " + key + " has a higher position."
-                    + " This is harmless once after a change of leader. If it repeats, restore or import first."
-                    + " Reset the positions only when the beans hold the tables' data.");
+        if (updated == 0) {
+            insert(order, attempt.position());
         }
         if (order.status() != Status.RESERVED) {
             tickets.written(order.id(), null);
+        }
+    }
+
+    private void insert(Order order, long position) {
+        try {
+            jdbc.sql("INSERT INTO orders (id, event, status, position) VALUES (?, ?, ?, ?)")
+                    .params(order.id(), order.event(), order.status().name(), position)
+                    .update();
+        } catch (DuplicateKeyException newer) {
+            throw new IllegalStateException("The row of order " + order.id() + " has a higher position."
+                    + " This is harmless once after a change of leader. If it repeats, restore or import first."
+                    + " Reset the positions only when the beans hold the tables' data.");
         }
     }
 
