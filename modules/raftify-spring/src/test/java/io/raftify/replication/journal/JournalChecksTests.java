@@ -30,10 +30,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -74,6 +78,33 @@ class JournalChecksTests {
         @Override
         public void store(Batch<String> batch) throws Exception {
             position = batch.to();
+        }
+    }
+
+    @Component("drafts")
+    static class Drafts extends Journal<String> {}
+
+    static class CopiedReceivers {
+        private final PlatformTransactionManager transactions =
+                new JdbcTransactionManager(new DriverManagerDataSource());
+
+        @Bean
+        JournalReceiver<String> notesTable(Notes notes) {
+            return receiverOf(notes);
+        }
+
+        @Bean
+        JournalReceiver<String> draftsTable(Drafts drafts) {
+            return receiverOf(drafts);
+        }
+
+        private JournalReceiver<String> receiverOf(Journal<String> journal) {
+            return new JdbcJournalReceiver<>(journal, "notes", transactions) {
+                @Override
+                protected void insert(List<Journal.Entry<String>> entries) {
+                    throw new AssertionError("The start must fail first.");
+                }
+            };
         }
     }
 
@@ -147,6 +178,9 @@ class JournalChecksTests {
         return Stream.of(
                 Arguments.of("has no receiver", List.of(Notes.class)),
                 Arguments.of("already has the receiver", List.of(Notes.class, Receiver.class, SecondReceiver.class)),
+                Arguments.of(
+                        "also keeps its position in the row 'notes'",
+                        List.of(Notes.class, Drafts.class, CopiedReceivers.class)),
                 Arguments.of("cannot be renamed", List.of(RenamedNotes.class, Receiver.class)),
                 Arguments.of("not a singleton", List.of(Notes.class, PrototypeReceiver.class)),
                 Arguments.of("without @Lazy", List.of(Notes.class, LazyReceiver.class)),

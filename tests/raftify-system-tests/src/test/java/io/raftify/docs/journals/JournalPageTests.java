@@ -174,7 +174,7 @@ class JournalPageTests {
     /** PostgreSQL rolls back such a transaction, although its commit returns normally. */
     @Test
     void transactionWhoseFailedStatementIsIgnoredLosesNothing() {
-        assertNothingIsLostIf("current transaction is aborted", entries -> {
+        assertNothingIsLostIf("duplicate key", entries -> {
             plain.insert(entries);
             try {
                 plain.insert(entries);

@@ -23,6 +23,7 @@ public final class AccessOrder {
 
     private AccessOrder() {}
 
+    @SuppressWarnings("NonApiType") // Only this class has the field.
     public static boolean isUsedBy(LinkedHashMap<?, ?> map) {
         try {
             Stream stream = new Stream();

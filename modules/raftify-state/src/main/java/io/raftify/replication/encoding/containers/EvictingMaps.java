@@ -105,7 +105,7 @@ public final class EvictingMaps {
             if (hasValues) {
                 return contents[next];
             }
-            return next % 2 == 0 ? contents[next / 2] : Boolean.TRUE;
+            return next % 2 == 0 ? contents[next / 2] : true;
         }
     }
 
