@@ -7,6 +7,7 @@ import io.raftify.node.RaftException;
 import io.raftify.node.ReadUnavailableException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -14,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +25,16 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ExceptionDepthComparator;
 import org.springframework.core.Ordered;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.OrderUtils;
+import org.springframework.http.MediaType;
 import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.ControllerAdvice;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.method.HandlerTypePredicate;
+import org.springframework.web.method.annotation.ExceptionHandlerMappingInfo;
+import org.springframework.web.method.annotation.ExceptionHandlerMethodResolver;
 
 /**
  * Logs the application's exception handlers that hide those of {@link CallProblems}. That advice must not come first instead. Spring also
@@ -51,10 +52,10 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
         UNAVAILABLE_READ(ReadUnavailableException.class, "503 with Retry-After for an unavailable read"),
         UNKNOWN_OUTCOME(OutcomeUnknownException.class, "504 for an unknown outcome");
 
-        final Class<?> type;
+        final Class<? extends Throwable> type;
         final String response;
 
-        Failure(Class<?> type, String response) {
+        Failure(Class<? extends Throwable> type, String response) {
             this.type = type;
             this.response = response;
         }
@@ -68,8 +69,25 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
         }
     }
 
+    private record Handlers(Class<?> beanType, ExceptionHandlerMethodResolver resolver) {
+
+        Handlers(Class<?> type) {
+            this(ClassUtils.getUserClass(type), new ExceptionHandlerMethodResolver(ClassUtils.getUserClass(type)));
+        }
+
+        @Nullable Handler chosenFor(Failure failure) {
+            ExceptionHandlerMappingInfo mapping =
+                    resolver.resolveExceptionMappingByExceptionType(failure.type, MediaType.ALL);
+            if (mapping == null) {
+                return null;
+            }
+            Class<?> nearest = Collections.min(mapping.getExceptionTypes(), new ExceptionDepthComparator(failure.type));
+            return new Handler(beanType, mapping.getHandlerMethod(), nearest);
+        }
+    }
+
     /** @param appliesToAll whether it advises every controller */
-    private record Advice(List<Handler> handlers, int order, boolean appliesToAll) {}
+    private record Advice(Handlers handlers, int order, boolean appliesToAll) {}
 
     private final ConfigurableListableBeanFactory beans;
 
@@ -93,11 +111,11 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
                         return;
                     }
                     if (owner.findAnnotationOnBean(name, Controller.class, false) != null) {
-                        reportCatchAll(handlers(type), open);
+                        reportCatchAll(new Handlers(type), open);
                     }
                     ControllerAdvice annotation = owner.findAnnotationOnBean(name, ControllerAdvice.class, false);
                     if (annotation != null) {
-                        advice.add(new Advice(handlers(type), order(owner, name, type), appliesToAll(annotation)));
+                        advice.add(new Advice(new Handlers(type), order(owner, name, type), appliesToAll(annotation)));
                     }
                 }));
         advice.sort(Comparator.comparingInt(Advice::order));
@@ -152,27 +170,15 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
                 .test(Object.class);
     }
 
-    private static boolean isHandledOnPurpose(List<Handler> handlers, Failure failure) {
-        Handler chosen = chosen(handlers, failure);
+    private static boolean isHandledOnPurpose(Handlers handlers, Failure failure) {
+        Handler chosen = handlers.chosenFor(failure);
         return chosen != null && !chosen.isCatchAll();
     }
 
-    /** Within a class, Spring chooses the handler of the nearest superclass. */
-    private static @Nullable Handler chosen(List<Handler> handlers, Failure failure) {
-        Handler nearest = null;
-        for (Handler handler : handlers) {
-            if (handler.exception().isAssignableFrom(failure.type)
-                    && (nearest == null || nearest.exception().isAssignableFrom(handler.exception()))) {
-                nearest = handler;
-            }
-        }
-        return nearest;
-    }
-
-    private static void reportCatchAll(List<Handler> handlers, Set<Failure> failures) {
+    private static void reportCatchAll(Handlers handlers, Set<Failure> failures) {
         Map<Handler, List<String>> hidden = new LinkedHashMap<>();
         for (Failure failure : failures) {
-            Handler chosen = chosen(handlers, failure);
+            Handler chosen = handlers.chosenFor(failure);
             if (chosen != null && chosen.isCatchAll()) {
                 hidden.computeIfAbsent(chosen, unused -> new ArrayList<>()).add(failure.response);
             }
@@ -189,21 +195,5 @@ final class CatchAllHandlerCheck implements SmartInitializingSingleton {
                 handler.method().getName(),
                 handler.exception().getSimpleName(),
                 String.join(", ", responses)));
-    }
-
-    private static List<Handler> handlers(Class<?> type) {
-        Class<?> beanType = ClassUtils.getUserClass(type);
-        MethodIntrospector.MetadataLookup<ExceptionHandler> annotation =
-                method -> AnnotatedElementUtils.findMergedAnnotation(method, ExceptionHandler.class);
-        return MethodIntrospector.selectMethods(beanType, annotation).entrySet().stream()
-                .flatMap(found -> exceptions(found.getKey(), found.getValue()).stream()
-                        .map(exception -> new Handler(beanType, found.getKey(), exception)))
-                .toList();
-    }
-
-    /** If the annotation names no exception, the parameters do. */
-    private static List<Class<?>> exceptions(Method method, ExceptionHandler annotation) {
-        Class<?>[] types = annotation.exception().length > 0 ? annotation.exception() : method.getParameterTypes();
-        return Stream.of(types).filter(Throwable.class::isAssignableFrom).toList();
     }
 }

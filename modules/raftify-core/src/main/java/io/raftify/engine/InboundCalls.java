@@ -72,6 +72,7 @@ final class InboundCalls implements AutoCloseable {
     private final ExecutorService installs;
 
     private final ExecutorService files;
+    private @Nullable RunningInstall install;
 
     InboundCalls(
             String memberId,
@@ -110,11 +111,26 @@ final class InboundCalls implements AutoCloseable {
             case INSTALL_SNAPSHOT -> installs;
             case GET_FILE -> files;
         };
-        try {
-            worker.execute(() -> handle(peer, kind, payload, responder));
-        } catch (RejectedExecutionException full) {
-            responder.refuse("too many calls of kind " + kind + " are waiting");
+        MemberTransport.Responder caller =
+                kind == MessageKind.INSTALL_SNAPSHOT ? beginInstall(payload, responder) : responder;
+        if (caller == null) {
+            return;
         }
+        try {
+            worker.execute(() -> handle(peer, kind, payload, caller));
+        } catch (RejectedExecutionException full) {
+            caller.refuse("too many calls of kind " + kind + " are waiting");
+        }
+    }
+
+    /** Returns null if the request has joined the install that is under way. */
+    private synchronized @Nullable RunningInstall beginInstall(
+            ByteString request, MemberTransport.Responder responder) {
+        if (install != null && install.join(request, responder)) {
+            return null;
+        }
+        install = new RunningInstall(request, responder);
+        return install;
     }
 
     private ExecutorService lane(String peer) {

@@ -110,6 +110,33 @@ class InstallResetTests {
     }
 
     @Test
+    void repeatedRequestsDoNotWaitBehindTheDownload() {
+        for (int i = 0; i < 3 * MEGABYTES; i++) {
+            leader.write(i + "+" + "y".repeat(1_000_000));
+        }
+        writeSnapshot("larger");
+        Member receiver = cluster.start(name);
+        receiver.transport().delay(leader.name, Duration.ofMillis(300));
+        PATIENTLY.until(() -> partsOf(receiver) >= 2);
+        long offered = leader.status().snapshotIndex();
+        writeSnapshot("during the download");
+
+        // More repetitions than the receiver has threads and places in their queue.
+        for (int reset = 0; reset < 20; reset++) {
+            long requests = installRequests();
+            long parts = partsOf(receiver);
+            leader.transport().breakStream(receiver.name);
+            PATIENTLY.until(() -> installRequests() > requests && partsOf(receiver) > parts);
+        }
+        long requests = installRequests();
+        receiver.transport().delay(leader.name, Duration.ZERO);
+
+        assertThat(awaitFilled(receiver).status().snapshotIndex()).isEqualTo(offered);
+        assertThat(installRequests()).isEqualTo(requests);
+        assertThat(restores).hasValue(1);
+    }
+
+    @Test
     void resetDuringTheLoadCausesNoSecondTransfer() {
         loads.acquireUninterruptibly();
         Member receiver = cluster.start(name);
@@ -119,7 +146,7 @@ class InstallResetTests {
         writeSnapshot("during the load");
 
         reset(receiver);
-        PATIENTLY.until(() -> installRequests() >= requests + 3);
+        PATIENTLY.until(() -> installRequests() > requests);
         loads.release();
 
         assertThat(partsOf(awaitFilled(receiver))).isEqualTo(parts);

@@ -1,5 +1,6 @@
 package io.raftify.cli.legacy;
 
+import com.google.common.io.CountingOutputStream;
 import com.google.protobuf.ByteString;
 import io.raftify.cli.migration.MigrationException;
 import io.raftify.cli.migration.Source;
@@ -8,7 +9,6 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,8 @@ record LegacySnapshot(long index, boolean customStateMachine) implements Source.
         LegacyLibraryState library = readLibrary(file);
         try (DataInputStream in = open(file)) {
             copy(in, FILE_HEADER_BYTES, target);
-            Checksummed state = new Checksummed(target);
+            CountingOutputStream counted = new CountingOutputStream(target);
+            CheckedOutputStream state = new CheckedOutputStream(counted, new CRC32C());
             LegacyLibraryState.writeBytes(
                     library == null ? LegacyLibraryState.emptyDeduplication() : library.deduplication(),
                     new DataOutputStream(state));
@@ -58,7 +60,10 @@ record LegacySnapshot(long index, boolean customStateMachine) implements Source.
             } else {
                 writeImage(in, library.sections(index), state);
             }
-            state.writeTrailer();
+            target.write(ByteBuffer.allocate(FILE_TRAILER_BYTES)
+                    .putLong(counted.getCount())
+                    .putLong(state.getChecksum().getValue())
+                    .array());
         }
     }
 
@@ -163,36 +168,6 @@ record LegacySnapshot(long index, boolean customStateMachine) implements Source.
     private static void copy(DataInputStream in, long length, OutputStream out) throws IOException {
         for (long left = length; left != 0; left -= Math.min(left, BUFFER_BYTES)) {
             out.write(LegacyLibraryState.readBytes(in, (int) Math.min(left, BUFFER_BYTES)));
-        }
-    }
-
-    /** Tracks the length and the checksum with which a state file ends. */
-    private static final class Checksummed extends FilterOutputStream {
-
-        private final CRC32C checksum = new CRC32C();
-        private long length;
-
-        Checksummed(OutputStream out) {
-            super(out);
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int count) throws IOException {
-            out.write(bytes, offset, count);
-            checksum.update(bytes, offset, count);
-            length += count;
-        }
-
-        void writeTrailer() throws IOException {
-            out.write(ByteBuffer.allocate(FILE_TRAILER_BYTES)
-                    .putLong(length)
-                    .putLong(checksum.getValue())
-                    .array());
         }
     }
 }

@@ -5,12 +5,9 @@ import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.storage.DurableFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,18 +65,10 @@ public record SnapshotDirectory(Path path, boolean temporary) {
         if (!temporary) {
             return;
         }
-        try (Stream<Path> files = Files.walk(path)) {
-            files.sorted(Comparator.reverseOrder()).forEach(SnapshotDirectory::delete);
-        } catch (IOException | UncheckedIOException left) {
-            log.warn("The temporary directory {} could not be removed: {}", path, left.toString());
-        }
-    }
-
-    private static void delete(Path file) {
         try {
-            Files.deleteIfExists(file);
+            DurableFiles.deleteTree(path);
         } catch (IOException left) {
-            throw new UncheckedIOException(left);
+            log.warn("The temporary directory {} could not be removed: {}", path, left.toString());
         }
     }
 }

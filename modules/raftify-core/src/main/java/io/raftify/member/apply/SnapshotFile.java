@@ -1,5 +1,6 @@
 package io.raftify.member.apply;
 
+import com.google.common.io.ByteStreams;
 import io.raftify.internal.DataLayout;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.node.FormatVersion;
@@ -110,7 +111,7 @@ public final class SnapshotFile {
             in.close();
             throw notThere;
         }
-        return new Bounded(in, length);
+        return ByteStreams.limit(in, length);
     }
 
     /** @throws IOException if the file is not what was written */
@@ -204,47 +205,6 @@ public final class SnapshotFile {
         @Override
         public void close() throws IOException {
             flush();
-        }
-    }
-
-    /** Ends where the state ends, so that a state machine cannot read the trailer as state. */
-    private static final class Bounded extends InputStream {
-
-        private final InputStream in;
-        private long left;
-
-        Bounded(InputStream in, long length) {
-            this.in = in;
-            this.left = length;
-        }
-
-        @Override
-        public int read() throws IOException {
-            if (left == 0) {
-                return -1;
-            }
-            left--;
-            return in.read();
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            if (left == 0 && length > 0) {
-                return -1;
-            }
-            int read = in.read(bytes, offset, (int) Math.min(left, length));
-            left -= Math.max(0, read);
-            return read;
-        }
-
-        @Override
-        public int available() throws IOException {
-            return (int) Math.min(left, in.available());
-        }
-
-        @Override
-        public void close() throws IOException {
-            in.close();
         }
     }
 }

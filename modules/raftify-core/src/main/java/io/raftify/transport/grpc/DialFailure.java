@@ -1,5 +1,6 @@
 package io.raftify.transport.grpc;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -85,7 +86,7 @@ final class DialFailure extends Exception {
         Throwable cause = status.getCause();
         if (cause != null) {
             // Netty's own exception names the address, the JDK's inside it does not.
-            Throwable root = cause instanceof ConnectException ? cause : rootOf(cause);
+            Throwable root = cause instanceof ConnectException ? cause : Throwables.getRootCause(cause);
             String message = ForeignText.printable(root.getMessage());
             return message.isEmpty() ? root.getClass().getSimpleName() : message;
         }
@@ -93,14 +94,6 @@ final class DialFailure extends Exception {
         return description == null || description.isEmpty()
                 ? status.getCode().toString()
                 : ForeignText.printable(description);
-    }
-
-    static Throwable rootOf(Throwable thrown) {
-        Throwable root = thrown;
-        while (root.getCause() != null && root.getCause() != root) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     /** Says in a few words why two members could not agree on TLS, or null if the other side just went away. */
@@ -132,7 +125,8 @@ final class DialFailure extends Exception {
         }
         return last == null
                 ? null
-                : "TLS failed: " + ForeignText.printable(rootOf(last).getMessage());
+                : "TLS failed: "
+                        + ForeignText.printable(Throwables.getRootCause(last).getMessage());
     }
 
     private static String alert(String alert) {

@@ -1,5 +1,6 @@
 package io.raftify.transport.grpc;
 
+import com.google.common.base.Throwables;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -50,7 +51,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
     }
 
     private UntrustedException untrusted(X509Certificate[] chain, CertificateException e) {
-        Throwable root = DialFailure.rootOf(e);
+        Throwable root = Throwables.getRootCause(e);
         String reason = ForeignText.printable(root.getMessage());
         if (root instanceof CertificateExpiredException) {
             reason = "it, or one that it was signed with, has expired and must be renewed (" + reason + ")";

@@ -1,5 +1,6 @@
 package io.raftify.transport.grpc;
 
+import com.google.common.base.Throwables;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -103,7 +104,7 @@ final class PeerServer implements ServerCallHandler<Frame, Frame> {
             throw new NodeStartException(
                     Reason.ADDRESS_UNAVAILABLE,
                     "The member " + member.nodeId() + " cannot listen on " + text(address) + ": "
-                            + DialFailure.rootOf(e).getMessage() + ". Stop what uses the port, or change"
+                            + Throwables.getRootCause(e).getMessage() + ". Stop what uses the port, or change"
                             + " raftify.cluster.peers." + member.nodeId()
                             + " (on every member) or raftify.transport.bind-address.",
                     e);
