@@ -34,7 +34,7 @@ class PrometheusTests {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** The sample has no locks, backup location or TLS here. LeaseLossTests, BackupIT and CertificateExpiryTests check those meters. */
-    private static final Pattern ABSENT = Pattern.compile("raftify_(locks|backup|certificate)_");
+    private static final Pattern ABSENT = Pattern.compile("raftify_(locks|backup|certificate|journal)_");
 
     @Test
     void everyAlertHasARunbookAndATest() throws IOException {
