@@ -145,6 +145,7 @@ class Control implements SmartInitializingSingleton {
             case "probe" -> status(probed::of);
             case "build" -> member.getObject().deployment().builds().get(subject);
             case "deciding" -> member.getObject().deployment().deciding();
+            case "waiting" -> String.valueOf(member.getObject().deployment().waitingFor());
             case "warnings" -> member.getObject().warnings();
             default -> throw new IllegalArgumentException(request[0]);
         };
