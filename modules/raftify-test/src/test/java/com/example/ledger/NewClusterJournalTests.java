@@ -21,6 +21,7 @@ import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
 import io.raftify.test.RaftClusterTest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +154,19 @@ class NewClusterJournalTests {
         assertThat(leader.bean(Fees.class).charged()).isOne();
         assertThat(books.position().number()).isEqualTo(47);
         assertThat(leader.bean(RaftNode.class).warnings()).doesNotContainKey("journalMismatch");
+    }
+
+    @Test
+    void followerDoesNotTrustAnOldMatch(RaftCluster cluster) {
+        RaftNode leader = cluster.leader().bean(RaftNode.class);
+        Instant matched = Instant.now();
+        books.rebuildAt(USED);
+        await().atMost(PATIENCE)
+                .until(() -> leader.warnings().containsKey("journalMismatch")
+                        && Instant.now().isAfter(matched.plusSeconds(12)));
+
+        assertThatExceptionOfType(OverloadedException.class)
+                .isThrownBy(() -> cluster.follower().bean(Ledger.class).transfer(1, 2, 5, null));
     }
 
     @Test

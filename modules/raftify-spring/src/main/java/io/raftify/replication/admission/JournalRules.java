@@ -20,8 +20,8 @@ public interface JournalRules {
     /** Why the command may not add the first entry to a journal now; null if nothing stands against it. It does not block. */
     @Nullable String objectionToFirstEntry(ReplicatedMethod command);
 
-    /** Brings {@link #objectionToFirstEntry} up to date. It blocks for a few seconds at most, and only while there is an objection. */
-    void awaitReceivers(ReplicatedMethod command);
+    /** Brings {@link #objectionToFirstEntry} up to date. It can block only while a journal has no entries. */
+    void awaitReceivers(ReplicatedMethod command, Duration patience);
 
     /** See {@link io.raftify.node.Referee#objectionToResume}. */
     CompletableFuture<@Nullable String> objectionToResume(Duration timeout);

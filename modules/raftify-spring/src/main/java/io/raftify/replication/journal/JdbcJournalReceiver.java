@@ -5,10 +5,13 @@ import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -110,10 +113,8 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
         requireOwnTransactionOnly();
         transaction().executeWithoutResult(status -> {
             requireSharedConnection();
-            TransactionLimit limit = TransactionLimit.set(jdbc(), timeout());
-            try (limit) {
-                storeBehindMarker(batch);
-            }
+            TransactionLimit.set(jdbc(), timeout());
+            storeBehindMarker(batch);
         });
     }
 
@@ -145,29 +146,46 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
                 insertLeavesTransaction = true;
             }
         });
-        long before = boundDataSources();
+        Set<Object> before =
+                Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
         try {
             insert(entries);
         } catch (Exception failure) {
             ReflectionUtils.rethrowRuntimeException(failure);
         } finally {
-            if (boundDataSources() > before) {
+            if (boundSince(before).anyMatch(this::isOtherDataSource)) {
                 insertLeavesTransaction = true;
             }
         }
+        // Such an EntityManager is never flushed, so this batch would be lost too.
+        if (boundSince(before).anyMatch(JdbcJournalReceiver::hasEntityManager)) {
+            insertLeavesTransaction = true;
+            requireOwnTransactionOnly();
+        }
     }
 
-    private static long boundDataSources() {
+    private static Stream<Object> boundSince(Set<Object> before) {
         return TransactionSynchronizationManager.getResourceMap().keySet().stream()
-                .filter(DataSource.class::isInstance)
-                .count();
+                .filter(key -> !before.contains(key));
+    }
+
+    private boolean isOtherDataSource(Object resource) {
+        return resource instanceof TransactionAwareDataSourceProxy proxy
+                ? !dataSource.equals(proxy.getTargetDataSource())
+                : resource instanceof DataSource;
+    }
+
+    /** JPA is optional, so its type is known by name. */
+    private static boolean hasEntityManager(Object resource) {
+        Object holder = TransactionSynchronizationManager.getResource(resource);
+        return holder != null && holder.getClass().getName().equals("org.springframework.orm.jpa.EntityManagerHolder");
     }
 
     private void requireOwnTransactionOnly() {
         if (insertLeavesTransaction && !onlyReadsElsewhere()) {
             throw new IllegalStateException(
                     "Nothing was stored, because insert() of " + getClass().getName()
-                            + " has used another DataSource or another transaction. A retry would repeat what it writes there. Pass the"
+                            + " has used another DataSource, EntityManager or transaction. What it writes there can be lost or repeated. Pass the"
                             + " transaction manager of the database that gets the entries. If insert() only reads there, return true"
                             + " from onlyReadsElsewhere().");
         }

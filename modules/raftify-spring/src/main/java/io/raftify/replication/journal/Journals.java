@@ -228,10 +228,10 @@ public final class Journals implements JournalRules {
     }
 
     @Override
-    public void awaitReceivers(ReplicatedMethod command) {
+    public void awaitReceivers(ReplicatedMethod command, Duration patience) {
         for (ConnectedJournal journal : connected) {
             if (guards(journal, command)) {
-                journal.comparison.awaitVerdict();
+                journal.comparison.awaitVerdict(patience);
             }
         }
     }

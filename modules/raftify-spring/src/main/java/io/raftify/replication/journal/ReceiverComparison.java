@@ -32,7 +32,8 @@ final class ReceiverComparison {
 
     private static final Duration MATCH_LIFETIME = Duration.ofSeconds(10);
     private static final Duration OBJECTION_LIFETIME = Duration.ofSeconds(1);
-    private static final Duration CALLERS_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration LONGEST_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE_AFTER_MATCH = Duration.ofSeconds(1);
 
     private final String name;
     private final Journal<?> target;
@@ -42,6 +43,8 @@ final class ReceiverComparison {
 
     /** Requests share an unfinished comparison, so that a receiver which hangs holds only one thread. */
     private CompletableFuture<@Nullable String> latest = CompletableFuture.completedFuture(null);
+
+    private volatile long began;
 
     /** What counts while the journal is empty. An outage does not revoke a match. */
     private volatile Verdict verdict;
@@ -76,10 +79,24 @@ final class ReceiverComparison {
         return recent != null && recent.result() == Result.MISMATCH ? recent.objection() : null;
     }
 
-    /** Compares again if there is an objection to the first entry, so that no caller is refused for an outdated reason. */
-    void awaitVerdict() {
-        if (isEmpty() && verdict.result() != Result.MATCH) {
-            var unused = objection(CALLERS_PATIENCE).join();
+    /**
+     * Compares again unless a recent comparison has matched, so that nothing outdated decides on the first entry. The patience counts from
+     * the start of the comparison, so a receiver that hangs holds up only the first callers.
+     */
+    void awaitVerdict(Duration patience) {
+        Verdict known = verdict;
+        boolean matched = known.result() == Result.MATCH;
+        if (!isEmpty() || (matched && !isOutdated(known))) {
+            return;
+        }
+        CompletableFuture<@Nullable String> comparison = compareSoon();
+        long longest = Math.min(patience.toNanos(), (matched ? PATIENCE_AFTER_MATCH : LONGEST_PATIENCE).toNanos());
+        long left = began + longest - System.nanoTime();
+        if (left > 0) {
+            var unused = comparison
+                    .copy()
+                    .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
+                    .join();
         }
     }
 
@@ -89,15 +106,20 @@ final class ReceiverComparison {
 
     private Verdict recentVerdict() {
         Verdict known = verdict;
-        Duration lifetime = known.result() == Result.MATCH ? MATCH_LIFETIME : OBJECTION_LIFETIME;
-        if (System.nanoTime() - known.time() >= lifetime.toNanos()) {
+        if (isOutdated(known)) {
             var unused = compareSoon();
         }
         return known;
     }
 
+    private static boolean isOutdated(Verdict known) {
+        Duration lifetime = known.result() == Result.MATCH ? MATCH_LIFETIME : OBJECTION_LIFETIME;
+        return System.nanoTime() - known.time() >= lifetime.toNanos();
+    }
+
     private synchronized CompletableFuture<@Nullable String> compareSoon() {
         if (latest.isDone()) {
+            began = System.nanoTime();
             latest = CompletableFuture.supplyAsync(this::compare, thread);
         }
         return latest;

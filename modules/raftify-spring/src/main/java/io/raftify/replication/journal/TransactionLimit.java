@@ -3,25 +3,30 @@ package io.raftify.replication.journal;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Lets the database end the current transaction if its leader pauses, where the database has such a limit. */
 @NullMarked
-final class TransactionLimit implements AutoCloseable {
+final class TransactionLimit {
+
+    private static final Logger log = LoggerFactory.getLogger(TransactionLimit.class);
 
     private static final int FIRST_POSTGRESQL_WITH_TRANSACTION_TIMEOUT = 17;
     private static final String MARIADB = "idle_write_transaction_timeout";
 
-    private final Runnable reset;
+    private TransactionLimit() {}
 
-    private TransactionLimit(Runnable reset) {
-        this.reset = reset;
-    }
-
-    static TransactionLimit set(JdbcTemplate jdbc, Duration timeout) {
+    static void set(JdbcTemplate jdbc, Duration timeout) {
         Product product = jdbc.execute((ConnectionCallback<Product>) Product::of);
         if (product.name().equals("PostgreSQL")) {
             String setting = product.majorVersion() >= FIRST_POSTGRESQL_WITH_TRANSACTION_TIMEOUT
@@ -31,17 +36,26 @@ final class TransactionLimit implements AutoCloseable {
             jdbc.execute("SET LOCAL " + setting + " = 0");
             jdbc.execute("SET LOCAL " + setting + " = " + timeout.toMillis());
         } else if (product.version().contains("MariaDB")) {
-            // This setting outlasts the transaction, and the connection returns to a pool.
             Long usual = jdbc.queryForObject("SELECT @@SESSION." + MARIADB, Long.class);
+            resetAfterTransaction(jdbc, "SET SESSION " + MARIADB + " = " + usual);
             jdbc.execute("SET SESSION " + MARIADB + " = " + timeout.toSeconds());
-            return new TransactionLimit(() -> jdbc.execute("SET SESSION " + MARIADB + " = " + usual));
         }
-        return new TransactionLimit(() -> {});
     }
 
-    @Override
-    public void close() {
-        reset.run();
+    /** The limit must also cover the commit, in which JPA writes. It must end before the connection returns to its pool. */
+    private static void resetAfterTransaction(JdbcTemplate jdbc, String sql) {
+        Connection connection = DataSourceUtils.getConnection(Objects.requireNonNull(jdbc.getDataSource()));
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                // A JdbcTemplate would refuse this once the transaction has timed out.
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute(sql);
+                } catch (SQLException broken) {
+                    log.debug("The limit stays on a connection that is broken", broken);
+                }
+            }
+        });
     }
 
     /** MySQL's driver calls a MariaDB server MySQL, but reports its version. */

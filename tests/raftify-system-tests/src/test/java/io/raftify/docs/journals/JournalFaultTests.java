@@ -200,7 +200,9 @@ class JournalFaultTests {
 
         startCluster("new", 1);
         assertThat(awaitMismatch()).contains("the journal has no entries");
-        assertThatException().isThrownBy(() -> transfer(2, 3, 30)).withMessageContaining("first entry");
+        assertThatException()
+                .isThrownBy(() -> leader().post("/transfer/early/2/3/30"))
+                .withMessageContaining("first entry");
         leader().post("/import");
         transfer(2, 3, 30);
 

@@ -53,9 +53,12 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
@@ -288,6 +291,29 @@ class ReceiverDatabasesTests {
     }
 
     @Test
+    void entitiesOutsideTheTransactionFailTheirBatch() {
+        try (EntityManagerFactory other = JpaPostingsTable.entityManagers(pool)) {
+            Receiver receiver = new Receiver(entries -> SharedEntityManagerCreator.createSharedEntityManager(other)
+                    .persist(new JpaPostingsTable.PostingRow()));
+
+            assertThatException().isThrownBy(() -> receiver.store(BATCH)).withMessageContaining("EntityManager");
+
+            assertThat(receiver.position()).isEqualTo(Position.START);
+        }
+    }
+
+    @Test
+    void transactionAwareProxyIsNoOtherDataSource() {
+        JdbcClient proxied = JdbcClient.create(new TransactionAwareDataSourceProxy(pool));
+        Receiver receiver = new Receiver(entries -> write(proxied, entries));
+
+        receiver.store(BATCH);
+        receiver.store(NEXT);
+
+        assertThat(numbers()).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
     void receiverMayDeclareThatItOnlyReadsElsewhere() {
         JdbcClient other = JdbcClient.create(new DriverManagerDataSource(pool.getJdbcUrl()));
         Receiver receiver =
@@ -380,14 +406,34 @@ class ReceiverDatabasesTests {
     }
 
     @Test
-    void limitDoesNotStayOnAPooledConnection() {
+    void limitCoversTheCommitAndDoesNotStayOnAPooledConnection() {
         assumeTrue(database == Database.MARIADB, "Only there does the limit outlast a transaction");
         try (var connection = new SingleConnectionDataSource(pool.getJdbcUrl(), true)) {
             transactions = new JdbcTransactionManager(connection);
             JdbcClient session = JdbcClient.create(connection);
             session.sql("SET SESSION idle_write_transaction_timeout = 77").update();
 
-            new Receiver(entries -> write(session, entries)).store(BATCH);
+            AtomicInteger inCommit = new AtomicInteger();
+            Receiver receiver = new Receiver(entries ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean readOnly) {
+                            inCommit.set(session.sql("SELECT @@idle_write_transaction_timeout")
+                                    .query(Integer.class)
+                                    .single());
+                        }
+                    }));
+            receiver.store(BATCH);
+            assertThat(inCommit).hasValue(30);
+
+            Receiver late = new Receiver(entries ->
+                    session.sql("SELECT sleep(2)").query(Integer.class).single()) {
+                @Override
+                public Duration timeout() {
+                    return Duration.ofSeconds(1);
+                }
+            };
+            assertThatException().isThrownBy(() -> late.store(NEXT));
 
             assertThat(session.sql("SELECT @@idle_write_transaction_timeout")
                             .query(Integer.class)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Uses the options that database.md adds to PostgreSQL's JDBC URL. */
+/** Uses the timeouts that database.md sets in PostgreSQL's JDBC URL and for the role. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Starts PostgreSQL with its Unix programs")
 class JdbcOptionsTests {
@@ -25,13 +25,14 @@ class JdbcOptionsTests {
 
     @Test
     void writeBehindALockEndsOnTheServerToo() throws Exception {
-        Matcher options = Pattern.compile("Add `(socketTimeout[^`]+)`")
+        Matcher options = Pattern.compile("(?s)Add `(socketTimeout[^`]+)`.*run `(ALTER ROLE[^`]+)`")
                 .matcher(Files.readString(Path.of("../../docs/database.md")));
         assertThat(options.find()).isTrue();
         Postgres postgres = new Postgres();
         try {
             postgres.create();
             postgres.jdbc().sql("CREATE TABLE orders (id bigint)").update();
+            postgres.jdbc().sql(options.group(2)).update();
             try (Connection migration = DriverManager.getConnection(postgres.url());
                     Statement index = migration.createStatement();
                     Connection effect = DriverManager.getConnection(postgres.url() + "&" + options.group(1));
