@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  */
 final class HashOrder {
 
-    private static final Pattern TABLE =
-            Pattern.compile("^java/util/(?:concurrent/)?((?!Linked)\\w*Hash(?:Map|Set|table)|Properties)(?: <init>|$)");
+    private static final Pattern TABLE = Pattern.compile(
+            "^java/util/(?:concurrent/)?((?!Linked)\\w*Hash(?:Map|Set|table)|Properties)(?: <init>| newHash|$)");
 
     /** One entry alone has no order. */
     private static final Pattern IMMUTABLE = Pattern.compile("java/util/(Set|Map) (copyOf|ofEntries"
@@ -26,15 +26,15 @@ final class HashOrder {
     private static final Pattern COLLECTED = Pattern.compile("java/util/stream/Collectors (to\\w*Set"
             + "|to\\w*Map\\(([^;]+;){2,3}\\)|groupingBy\\w*\\(([^;]+;){1,2}\\))");
 
-    private static final Pattern OF_RECEIVER =
-            Pattern.compile("java/util/(?!stream/)\\S+ (clone|descending|entrySet|keySet|parallelStream|stream|values)"
+    private static final Pattern OF_RECEIVER = Pattern.compile(
+            "java/util/(?!stream/)\\S+ (clone|descending|entrySet|keySet|parallelStream|reversed|sequenced|stream|values)"
                     + "|java/util/stream/\\w+ (?!sorted)\\S+\\)Ljava/util/stream/");
     private static final Pattern OF_LAST = Pattern.compile("java/util/(stream/\\w+ collect|\\S+ computeIfAbsent)");
 
     /** Of a stream, also steps that let only some elements through, and sums that are rounded at each term. */
     private static final Pattern SHOWS_RECEIVER = Pattern.compile(
             "java/util/(?!stream/)\\S+ (elements|forEach|iterator|keys"
-                    + "|listIterator|search|spliterator|toArray|toString)|java/util/stream/(\\w+ (dropWhile|find|forEach|iterator|limit"
+                    + "|listIterator|search|spliterator|toArray|toString)|java/util/stream/(\\w+ (dropWhile|find|forEach|gather|iterator|limit"
                     + "|reduce|skip|spliterator|takeWhile|toArray|toList)|Stream (min|max)|DoubleStream (sum|average))");
 
     private static final Pattern SHOWS_ARGUMENTS =

@@ -45,8 +45,8 @@ final class StateWrites {
                     + "|java/lang/(invoke/StringConcatFactory|runtime/\\w+) |java/(math|time)/|java/\\S+(Exception|Error) <init>"
                     + "|java/util/(Optional\\w*|Objects|UUID|stream/\\w*Stream) |java/util/\\w+ <init>"
                     + "|java/util/concurrent/CompletableFuture (completed|failed)|\\S+/(Log|Logger) |kotlin/jvm/internal/Intrinsics "
-                    + "|(java/util/(?!function/)\\S+|io/raftify/replication/StoredMap) (get|getOrDefault|getKey|getValue|contains\\w*"
-                    + "|size|isEmpty|iterator|hasNext|next|stream|values|keySet|entrySet|of|copyOf)\\(");
+                    + "|(java/util/(?!function/)\\S+|io/raftify/replication/StoredMap) (get|getFirst|getLast|getOrDefault|getKey|getValue|contains\\w*"
+                    + "|size|isEmpty|iterator|hasNext|next|stream|values|keySet|entrySet|reversed|sequenced\\w+|of|copyOf)\\(");
 
     /** The last part of a path that leads to an object of a class that the state has. */
     private static final String ENTITY = "<entity>";

@@ -29,6 +29,7 @@ public enum NondeterministicCalls {
             "java/util/(Splittable)?Random (<init>\\(\\)|next|ints|longs|doubles)",
             "java/util/concurrent/ThreadLocalRandom current",
             "java/util/random/RandomGenerator (getDefault|of|next|ints|longs|doubles)",
+            "java/util/random/RandomGeneratorFactory create\\(\\)",
             NondeterministicCalls.FURTHER,
             "org/apache/commons/\\S+/Random(String)?Utils (random|next)(?!\\S*/Random;)|org/springframework/security/crypto/\\S+ (encode\\(Ljava/lang/CharSequence|generateKey|gensalt)"),
     KOTLIN_RANDOM("kotlin/\\S+ shuffle(?!\\S*/Random;)"),
@@ -41,8 +42,8 @@ public enum NondeterministicCalls {
     THREADS(
             "java/lang/Object (wait|notify)",
             "java/lang/Thread(\\$\\S+)? (?!currentThread|get|interrupted|isInterrupted|threadId)",
-            "java/util/(Timer |Arrays parallel(Prefix|SetAll)|Collection parallelStream|stream/BaseStream parallel)",
-            "java/util/concurrent/(CompletionService|Exchanger|Executor\\w*|ForkJoin\\w+|Phaser|\\w*ThreadPool\\w+) ",
+            "java/util/(Timer |Arrays parallel(Prefix|SetAll)|Collection parallelStream|stream/BaseStream parallel|stream/Gatherers mapConcurrent)",
+            "java/util/concurrent/(CompletionService|Exchanger|Executor\\w*|ForkJoin\\w+|Phaser|StructuredTaskScope|\\w*ThreadPool\\w+) ",
             "java/util/concurrent/\\S+ (acquire|await|lock|park|tryAcquire|tryLock)",
             "java/util/concurrent/(BlockingQueue (put|take)|TimeUnit (sleep|timed))",
             "java/util/concurrent/\\w*Future (get\\(|join|\\w+Async|delayedExecutor|orTimeout|completeOnTimeout)",
@@ -105,7 +106,7 @@ public enum NondeterministicCalls {
             "java/lang/(reflect/Method|invoke/MethodHandle) invoke|java/lang/reflect/Constructor newInstance|java/util/ServiceLoader load|kotlin/reflect/KCallable call",
             "org/springframework/(util/ReflectionUtils invokeMethod|expression/Expression getValue)");
 
-    /** Precedes the calls that are not well known, and so never fail a start with {@code check=fail}. */
+    /** Precedes the calls that are not well known. */
     private static final String FURTHER = "";
 
     private final Pattern wellKnownCalls;
