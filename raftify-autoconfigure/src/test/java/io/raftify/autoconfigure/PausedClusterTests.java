@@ -18,6 +18,8 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +120,31 @@ class PausedClusterTests {
 
             assertRunning(members);
             assertThat(node.resume(false, TIMEOUT)).succeedsWithin(TIMEOUT).isEqualTo(false);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void onlyVoterOfABackupRunsNoTasksBeforeItsRecovery() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(backUp().resolve("by-hand.zip"))) {
+            FileSystemUtils.copyRecursively(zip.getPath("/"), directory.resolve("unpacked/n1"));
+        }
+        try (Members members = new Members(
+                        1, directory.resolve("unpacked"), Application.class, "spring.grpc.server.enabled=false")
+                .start()) {
+            RaftNode node = members.bean("n1", RaftNode.class);
+            setAlarms(members, "n1");
+            assertWaiting(members);
+            assertThat(node.resume(false, TIMEOUT))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("raftify recover");
+
+            node.recover().join();
+            assertWaiting(members);
+
+            assertThat(node.resume(false, TIMEOUT)).succeedsWithin(TIMEOUT).isEqualTo(true);
+            assertRunning(members);
         }
     }
 
@@ -281,7 +308,8 @@ class PausedClusterTests {
     }
 
     /** Starts a cluster from the backup of a member that is lost. */
-    private Members restored(int size) throws IOException {
+    /** Returns the location. */
+    private Path backUp() throws IOException {
         Path location = Files.createDirectories(directory.resolve("backups"));
         try (Members lost = new Members(
                         1, directory.resolve("lost"), Application.class, "spring.grpc.server.enabled=false");
@@ -291,6 +319,11 @@ class PausedClusterTests {
             node.snapshot().join();
             node.backUp(out);
         }
+        return location;
+    }
+
+    private Members restored(int size) throws IOException {
+        Path location = backUp();
         Members members = members(size);
         ALL.forEach(id -> members.with(id, List.of(RESTORE, "raftify.backup.location=" + location)));
         awaitVoters(members.start());

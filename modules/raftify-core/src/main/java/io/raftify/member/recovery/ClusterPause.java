@@ -36,6 +36,7 @@ public final class ClusterPause {
     private final DiskIdentity identity;
     private final Members members;
     private final PeerWatch peers;
+    private final NewCluster newCluster;
     private final Reads reads;
     private final Referee referee;
     private final Executor disk;
@@ -43,23 +44,24 @@ public final class ClusterPause {
     /** Only the clock's thread uses it. */
     private boolean loggedAsPaused;
 
-    ClusterPause(MemberContext context, PeerParts peers, Reads reads, Referee referee) {
+    ClusterPause(MemberContext context, PeerParts peers, NewCluster newCluster, Reads reads, Referee referee) {
         this.self = context.self();
         this.identity = peers.identity();
         this.members = peers.members();
         this.peers = peers.watch();
+        this.newCluster = newCluster;
         this.reads = reads;
         this.referee = referee;
         this.disk = context.disk();
     }
 
     public boolean isOn() {
-        return identity.pause() == Pause.PAUSED;
+        return newCluster.awaitsPause() || identity.pause() == Pause.PAUSED;
     }
 
-    /** Null unless the cluster is paused. */
+    /** Null unless the cluster has begun, and is paused. */
     public @Nullable String warning() {
-        return isOn()
+        return identity.pause() == Pause.PAUSED
                 ? "The cluster is paused, because it began with a restore or a recovery and may lack answered commands."
                         + " Its members are not ready, and timers, effects and @LeaderOnly methods wait."
                         + " Bring the state up to date. Then run 'raftify resume', or restart one member with"
@@ -80,6 +82,10 @@ public final class ClusterPause {
 
     /** See {@link io.raftify.node.RaftNode#resume}. */
     public CompletableFuture<Boolean> resume(boolean force, Duration timeout) {
+        if (newCluster.awaitsPause()) {
+            return CompletableFuture.failedFuture(
+                    rejected(self + " has not begun its cluster yet. Run 'raftify recover' first."));
+        }
         long deadline = System.nanoTime() + timeout.toNanos();
         // A member that can read knows its cluster, and so the pause.
         return reads.readIndex(timeout)

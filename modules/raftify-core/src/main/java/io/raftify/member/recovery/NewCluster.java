@@ -97,6 +97,11 @@ public final class NewCluster {
         restored = false;
     }
 
+    /** Whether a pause is certain to begin. The only voter of a backup elects itself even earlier. */
+    boolean awaitsPause() {
+        return restored && !isRehearsal();
+    }
+
     /** A rehearsal has no callers and acts on no other system, so it needs no pause. */
     private boolean isRehearsal() {
         return note != null && Files.exists(note.resolveSibling(DataLayout.REHEARSAL_NOTE));

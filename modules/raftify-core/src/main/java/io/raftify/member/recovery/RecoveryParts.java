@@ -49,8 +49,8 @@ public record RecoveryParts(
                 commands,
                 snapshots,
                 peers.identity()::cluster);
-        ClusterPause pause =
-                new ClusterPause(context, peers, calls.reads(), apply.applier().referee());
+        ClusterPause pause = new ClusterPause(
+                context, peers, newCluster, calls.reads(), apply.applier().referee());
         FoundingCheck founding = new FoundingCheck(context, peers, foundingGuard);
         return new RecoveryParts(renewal, newCluster, pause, founding, founder, forced, backups);
     }
