@@ -310,6 +310,11 @@ enum Cause {
             "stores a view of a field of the state",
             "neither a snapshot nor a rollback keeps the link between the two, so the view stops following the original.",
             "Create the view in a method instead of storing it. To keep the present content, store a copy, such as List.copyOf."),
+    STORED_LOCAL_VIEW(
+            Kind.UNREPLICATED,
+            "stores a view of a collection that is not in the state",
+            "neither a snapshot nor a rollback can restore such a view.",
+            "Store a copy, such as new ArrayList<>(view) or new TreeSet<>(view)."),
     UNCOPIED_RESULT(
             Kind.LOCAL_CHANGE,
             "is a query that returns an iterator or a function",

@@ -10,6 +10,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,13 +59,33 @@ record ViewRule(Reach reach) {
         if (reach.isReviewed(method, Cause.STORED_VIEW.kind())) {
             return;
         }
-        valuesBehind(assignment.operand(0), call -> false)
+        List<Call> views = valuesBehind(assignment.operand(0), call -> false)
                 .filter(source -> source instanceof Call call && isView(call.key()))
-                .flatMap(view -> originalsOf((Call) view, field, assignment))
-                .findFirst()
-                .ifPresent(original -> found.add(new Finding(
-                        new Finding.Place(bean, assignment.place(), method.describe(false), null),
-                        Cause.STORED_VIEW.problem(WriteRule.nameOf(field) + " of " + WriteRule.nameOf(original)))));
+                .map(Call.class::cast)
+                .toList();
+        Finding.Place place = new Finding.Place(bean, assignment.place(), method.describe(false), null);
+        Optional<Field> original = views.stream()
+                .flatMap(view -> originalsOf(view, field, assignment))
+                .findFirst();
+        if (original.isPresent()) {
+            String names = WriteRule.nameOf(field) + " of " + WriteRule.nameOf(original.get());
+            found.add(new Finding(place, Cause.STORED_VIEW.problem(names)));
+        } else if (views.stream().anyMatch(this::isOfModifiableLocal)) {
+            found.add(new Finding(place, Cause.STORED_LOCAL_VIEW.problem(WriteRule.nameOf(field))));
+        }
+    }
+
+    /** A view of an unmodifiable collection is stored like a copy. The collection of a parameter may be modifiable. */
+    private boolean isOfModifiableLocal(Call view) {
+        if (!view.is(VIEWS)) {
+            return false;
+        }
+        List<Site> sources = valuesBehind(view.arguments().get(0), call -> call.is(VIEWS))
+                .filter(source -> !(source instanceof Call call && call.is(VIEWS)))
+                .toList();
+        boolean ofParameter = sources.stream()
+                .noneMatch(source -> source instanceof Call || source.instruction() instanceof FieldInsnNode);
+        return ofParameter || sources.stream().anyMatch(source -> source.opcode() == Opcodes.NEW);
     }
 
     private static boolean isView(String call) {

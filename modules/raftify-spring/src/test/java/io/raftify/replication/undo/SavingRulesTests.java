@@ -88,11 +88,11 @@ class SavingRulesTests {
     static final class Limited extends LinkedHashMap<String, String> {
         private static final long serialVersionUID = 1;
 
-        int limit = 4;
+        final AtomicInteger limit = new AtomicInteger(4);
 
         @Override
         public @Nullable String put(String key, String value) {
-            return size() < limit ? super.put(key, value) : null;
+            return size() < limit.get() ? super.put(key, value) : null;
         }
     }
 
@@ -243,7 +243,7 @@ class SavingRulesTests {
         Logged<Holder<Limited>> logged = holding(map);
         logged.assertRollsBack(holder -> holder.value.clear());
 
-        map.limit = 2;
+        map.limit.set(2);
 
         assertThat(logged.rollBack(holder -> holder.value.clear())).isNotEmpty();
     }

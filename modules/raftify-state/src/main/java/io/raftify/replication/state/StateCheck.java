@@ -1,7 +1,6 @@
 package io.raftify.replication.state;
 
 import io.raftify.annotation.Formerly;
-import io.raftify.replication.encoding.containers.AccessOrder;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.format.TypeProblem;
 import io.raftify.replication.graph.StateGraphs;
@@ -149,7 +148,7 @@ final class StateCheck {
                             + ", which loses its elements to the garbage collector, or compares them by identity. Members would differ.",
                     "Let it hold a HashMap instead.");
         }
-        if (first instanceof LinkedHashMap<?, ?> map && AccessOrder.isUsedBy(map)) {
+        if (first instanceof LinkedHashMap<?, ?> map && ContainerKind.isInOrderOfAccess(map)) {
             throw refused(
                     what + " holds a " + LinkedHashMap.class.getName()
                             + " in the order of access. A get() in a query would reorder it on one member only.",

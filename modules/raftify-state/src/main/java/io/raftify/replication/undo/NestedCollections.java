@@ -1,6 +1,6 @@
 package io.raftify.replication.undo;
 
-import io.raftify.replication.encoding.containers.AccessOrder;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.types.ClassModel;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ final class NestedCollections {
     static boolean needFacade(Object collection) {
         return ClassModel.of(collection.getClass()).hasEquals()
                 && !isCheapToSave(collection)
-                && !(collection instanceof LinkedHashMap<?, ?> map && AccessOrder.isUsedBy(map));
+                && !(collection instanceof LinkedHashMap<?, ?> map && ContainerKind.isInOrderOfAccess(map));
     }
 
     /** Saving mutable elements could lead from one small collection to the next, through the whole state. */

@@ -2,7 +2,7 @@ package io.raftify.replication.undo;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.bytecode.Escapes;
-import io.raftify.replication.encoding.containers.AccessOrder;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
@@ -117,7 +117,7 @@ final class OwnCollections {
         }
         boolean fits = collection != null
                 && Kinds.hasFacade(collection.getClass())
-                && !(collection instanceof LinkedHashMap<?, ?> map && AccessOrder.isUsedBy(map));
+                && !(collection instanceof LinkedHashMap<?, ?> map && ContainerKind.isInOrderOfAccess(map));
         return fits ? collection : null;
     }
 

@@ -11,12 +11,10 @@ import sun.reflect.ReflectionFactory;
 
 /**
  * Tells whether a {@code get} reorders a map. It reads the field {@code accessOrder} of the map's serialized form. An experiment with the
- * map would run the methods of a subclass, such as {@code removeEldestEntry}, which may change the state. Internal to raftify.
- *
- * @since 0.1.0
+ * map would run the methods of a subclass, such as {@code removeEldestEntry}, which may change the state.
  */
 @NullMarked
-public final class AccessOrder {
+final class AccessOrder {
 
     private static final MethodHandle WRITE_FIELDS =
             ReflectionFactory.getReflectionFactory().defaultWriteObjectForSerialization(LinkedHashMap.class);
@@ -24,7 +22,7 @@ public final class AccessOrder {
     private AccessOrder() {}
 
     @SuppressWarnings("NonApiType") // Only this class has the field.
-    public static boolean isUsedBy(LinkedHashMap<?, ?> map) {
+    static boolean isUsedBy(LinkedHashMap<?, ?> map) {
         try {
             Stream stream = new Stream();
             WRITE_FIELDS.invoke(map, stream);

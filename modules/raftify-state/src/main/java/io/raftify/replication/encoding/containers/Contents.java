@@ -2,8 +2,10 @@ package io.raftify.replication.encoding.containers;
 
 import io.raftify.replication.encoding.UnfitValueException;
 import java.lang.reflect.Array;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What is in collections, maps, holders and arrays, as an array. In that of a map keys and values alternate. */
 public final class Contents {
+
+    private static final Class<?> LIFO_QUEUE =
+            Collections.asLifoQueue(new ArrayDeque<>()).getClass();
 
     private Contents() {}
 
@@ -53,10 +58,26 @@ public final class Contents {
                 AtomicHolder.of(container.getClass()), () -> container.getClass() + " holds nothing");
     }
 
+    /**
+     * Like {@link #replace}, for the application's subclass of a collection of the JDK. Returns false for any other container.
+     *
+     * @since 0.1.0
+     */
+    public static boolean replaceWithoutOverrides(Object container, @Nullable Object[] contents) {
+        if (EvictingMaps.replace(container, contents)) {
+            return true;
+        }
+        InheritedWrites writes = InheritedWrites.of(container.getClass());
+        if (writes != null) {
+            writes.replace(container, contents);
+        }
+        return writes != null;
+    }
+
     /** Puts them in the place of what is there. */
     @SuppressWarnings("unchecked")
     public static void replace(Object container, @Nullable Object[] contents) {
-        if (EvictingMaps.replace(container, contents)) {
+        if (replaceWithoutOverrides(container, contents)) {
             return;
         }
         if (container instanceof Object[] array) {
@@ -73,6 +94,8 @@ public final class Contents {
             if (collection instanceof CopyOnWriteArrayList<?> || collection instanceof CopyOnWriteArraySet<?>) {
                 // Each single addition would copy all before it.
                 collection.addAll(Arrays.asList(contents));
+            } else if (collection.getClass() == LIFO_QUEUE) {
+                Arrays.asList(contents).reversed().forEach(collection::add);
             } else {
                 for (Object element : contents) {
                     collection.add(element);

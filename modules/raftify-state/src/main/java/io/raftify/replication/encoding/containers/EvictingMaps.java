@@ -19,12 +19,10 @@ import sun.reflect.ReflectionFactory;
 
 /**
  * Gives a map with a {@code removeEldestEntry} its old entries without calling that method. The method could drop entries because a limit
- * was lowered since, or could change other state. Only deserialization fills a map without it. Internal to raftify.
- *
- * @since 0.1.0
+ * was lowered since, or could change other state. Only deserialization fills a map without it.
  */
 @NullMarked
-public final class EvictingMaps {
+final class EvictingMaps {
 
     private static final MethodHandle READ_ENTRIES =
             Objects.requireNonNull(ReflectionFactory.getReflectionFactory().readObjectForSerialization(HashMap.class));
@@ -44,13 +42,14 @@ public final class EvictingMaps {
      *
      * @param contents as from {@link Contents#of}
      */
-    public static boolean replace(Object container, @Nullable Object[] contents) {
+    static boolean replace(Object container, @Nullable Object[] contents) {
         Object map = isWrapper(container)
                 ? Contents.behind(container, EvictingMaps::isWrapper).stream()
                         .findFirst()
                         .orElse(container)
                 : container;
-        if (!ContainerKind.evicts(map) || overridesWrites(map.getClass())) {
+        if (!ContainerKind.evicts(map)
+                || (overridesWrites(map.getClass()) && InheritedWrites.of(map.getClass()) == null)) {
             return false;
         }
         try {
@@ -67,7 +66,7 @@ public final class EvictingMaps {
         return WRAPPERS.contains(value.getClass());
     }
 
-    /** Such a class may keep a total of its entries, which only its own methods can rebuild. */
+    /** Such a class may keep its own record of the entries, which only its own methods can rebuild. */
     private static boolean overridesWrites(Class<?> type) {
         return !isOfJdk(type, "put", Object.class, Object.class) || !isOfJdk(type, "clear");
     }
