@@ -4,12 +4,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
-import org.springframework.boot.actuate.endpoint.OperationFilter;
-import org.springframework.boot.actuate.endpoint.jmx.JmxOperation;
-import org.springframework.boot.actuate.endpoint.web.WebOperation;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
@@ -20,10 +15,11 @@ import org.springframework.core.env.Environment;
  * @since 0.1.0
  */
 @NullMarked
-@Configuration(proxyBeanMethods = false)
 public final class OwnAccess {
 
     private static final Set<String> ENDPOINTS = Set.of("raft", "raftbackup", "raftkeys", "raftlocks", "rafttimers");
+
+    private OwnAccess() {}
 
     /** Returns the most that an endpoint may allow, whatever the settings for all endpoints say. */
     public static EndpointAccessResolver limits(Environment environment) {
@@ -36,15 +32,5 @@ public final class OwnAccess {
                     .bind("management.endpoint." + id + ".access", Access.class)
                     .orElseGet(() -> ownDefault);
         };
-    }
-
-    @Bean
-    OperationFilter<WebOperation> raftWebOperationFilter(Environment environment) {
-        return OperationFilter.byAccess(limits(environment));
-    }
-
-    @Bean
-    OperationFilter<JmxOperation> raftJmxOperationFilter(Environment environment) {
-        return OperationFilter.byAccess(limits(environment));
     }
 }

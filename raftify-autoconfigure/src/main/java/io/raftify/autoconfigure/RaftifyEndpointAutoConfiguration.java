@@ -2,7 +2,6 @@ package io.raftify.autoconfigure;
 
 import io.raftify.actuate.BackupTrigger;
 import io.raftify.actuate.OperatorCheck;
-import io.raftify.actuate.OwnAccess;
 import io.raftify.actuate.RaftBackupEndpoint;
 import io.raftify.actuate.RaftDescriptor.CommandDescriptor;
 import io.raftify.actuate.RaftEndpoint;
@@ -26,13 +25,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
 
 /** Auto-configuration for the {@link RaftEndpoint}. */
 @AutoConfiguration(after = RaftifyAutoConfiguration.class)
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(RaftNode.class)
-@Import(OwnAccess.class)
 public final class RaftifyEndpointAutoConfiguration {
 
     @Bean

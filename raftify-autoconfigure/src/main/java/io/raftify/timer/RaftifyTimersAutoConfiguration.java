@@ -1,7 +1,6 @@
 package io.raftify.timer;
 
 import io.raftify.actuate.OperatorCheck;
-import io.raftify.actuate.OwnAccess;
 import io.raftify.actuate.TimerMetrics;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.autoconfigure.RaftifyMetricsAutoConfiguration;
@@ -26,7 +25,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /** Auto-configuration for monitoring timers, effects and events. */
@@ -36,7 +34,6 @@ public final class RaftifyTimersAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
-    @Import(OwnAccess.class)
     static class EndpointConfiguration {
 
         @Bean
