@@ -182,9 +182,10 @@ public abstract class Journal<E> {
     public boolean continueAfter(Position from, Position to, long count, @Nullable CommandContext context) {
         CommandContext command = requireAtomic(context);
         if (count < 0 || to.number() - from.number() != count || (count == 0 && !from.equals(to))) {
-            throw new IllegalArgumentException("The journal '" + name + "' has adopted nothing: " + count
-                    + " entries do not lead from " + from + " to " + to
-                    + ". Read all of the receiver's entries in that range.");
+            throw new IllegalArgumentException(
+                    "The journal '" + name + "' has adopted nothing: " + count
+                            + " entries do not lead from " + from + " to " + to
+                            + ". Read all of the receiver's entries in that range, including any that it has set aside as rejected.");
         }
         if (last.equals(to)) {
             return false;
