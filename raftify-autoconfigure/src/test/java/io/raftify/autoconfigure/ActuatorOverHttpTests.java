@@ -64,6 +64,7 @@ class ActuatorOverHttpTests {
             "format",
             "warnings",
             "tables",
+            "journals",
             "deployment",
             "raftify");
     private static final List<String> PEER = List.of(

@@ -307,7 +307,6 @@ class PausedClusterTests {
                 .value();
     }
 
-    /** Starts a cluster from the backup of a member that is lost. */
     /** Returns the location. */
     private Path backUp() throws IOException {
         Path location = Files.createDirectories(directory.resolve("backups"));
@@ -322,6 +321,7 @@ class PausedClusterTests {
         return location;
     }
 
+    /** Starts a cluster from the backup of a member that is lost. */
     private Members restored(int size) throws IOException {
         Path location = backUp();
         Members members = members(size);

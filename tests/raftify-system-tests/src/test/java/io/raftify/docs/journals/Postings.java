@@ -5,5 +5,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
 @ConditionalOnProperty("ledger.url")
+/** Its {@link JdbcJournalReceiver} gets each {@link Entry} with a {@link Position}. */
 @Component("postings")
 class Postings extends Journal<Posting> {}
