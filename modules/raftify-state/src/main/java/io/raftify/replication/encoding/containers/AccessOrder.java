@@ -3,11 +3,9 @@ package io.raftify.replication.encoding.containers;
 import java.io.IOException;
 import java.io.ObjectOutput;
 import java.io.ObjectOutputStream;
-import java.lang.invoke.MethodHandle;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import sun.reflect.ReflectionFactory;
 
 /**
  * Tells whether a {@code get} reorders a map. It reads the field {@code accessOrder} of the map's serialized form. An experiment with the
@@ -16,16 +14,13 @@ import sun.reflect.ReflectionFactory;
 @NullMarked
 final class AccessOrder {
 
-    private static final MethodHandle WRITE_FIELDS =
-            ReflectionFactory.getReflectionFactory().defaultWriteObjectForSerialization(LinkedHashMap.class);
-
     private AccessOrder() {}
 
     @SuppressWarnings("NonApiType") // Only this class has the field.
     static boolean isUsedBy(LinkedHashMap<?, ?> map) {
         try {
             Stream stream = new Stream();
-            WRITE_FIELDS.invoke(map, stream);
+            SerialMethods.WRITE_FIELDS_OF_LINKED_MAP.invoke(map, stream);
             return stream.fields.accessOrder;
         } catch (Error error) {
             throw error;

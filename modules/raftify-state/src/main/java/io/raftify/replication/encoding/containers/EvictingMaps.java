@@ -4,7 +4,6 @@ import io.raftify.replication.types.ClassModel;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
-import java.lang.invoke.MethodHandle;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +14,6 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
-import sun.reflect.ReflectionFactory;
 
 /**
  * Gives a map with a {@code removeEldestEntry} its old entries without calling that method. The method could drop entries because a limit
@@ -23,9 +21,6 @@ import sun.reflect.ReflectionFactory;
  */
 @NullMarked
 final class EvictingMaps {
-
-    private static final MethodHandle READ_ENTRIES =
-            Objects.requireNonNull(ReflectionFactory.getReflectionFactory().readObjectForSerialization(HashMap.class));
 
     private static final Set<Class<?>> WRAPPERS = Set.of(
             Collections.synchronizedMap(new HashMap<>()).getClass(),
@@ -53,7 +48,7 @@ final class EvictingMaps {
             return false;
         }
         try {
-            READ_ENTRIES.invoke(map, new Entries(contents, container instanceof Map<?, ?>));
+            SerialMethods.READ_HASH_MAP.invoke(map, new Entries(contents, container instanceof Map<?, ?>));
             return true;
         } catch (RuntimeException | Error ofAKey) {
             throw ofAKey;
