@@ -47,6 +47,7 @@ class LockCommandsTests {
                 "--spring.autoconfigure.exclude=",
                 "--spring.security.user.name=operator",
                 "--spring.security.user.password=secret",
+                "--raftify.service.allow-anonymous=true",
                 "--management.endpoint.raftlocks.access=unrestricted")) {
             Lease lease = acquire(member, NAME);
             acquire(member, "other");
