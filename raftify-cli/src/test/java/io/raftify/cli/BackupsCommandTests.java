@@ -70,8 +70,11 @@ class BackupsCommandTests {
     void nowPrintsTheErrorOfAFailedBackupAndSkipsTheBackoff() throws IOException {
         Path location = Files.createDirectory(directory.resolve("backups"));
         Path obstacle = Files.createFile(location.resolve("raftify"));
+        // No cluster is founded beside a location that cannot be listed.
+        String peer = "--raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one();
+        WebMember.start(directory.resolve("n1"), List.of(), peer).close();
         try (WebMember member =
-                WebMember.start(directory.resolve("n1"), List.of(), "--raftify.backup.location=" + location)) {
+                WebMember.start(directory.resolve("n1"), List.of(), peer, "--raftify.backup.location=" + location)) {
             member.addName();
             // The backoff doubles with each failure, and so reaches five minutes.
             for (int failures = 0; failures < 10; failures++) {
