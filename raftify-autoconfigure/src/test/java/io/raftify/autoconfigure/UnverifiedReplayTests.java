@@ -208,9 +208,11 @@ class UnverifiedReplayTests {
                 .orElseThrow();
     }
 
+    /** A member whose digest contradicts the replay parks instead of waiting, and prints the property too. */
     private static String acceptanceOf(Members members, String id) {
+        RaftNode node = members.bean(id, RaftNode.class);
         Matcher printed = ACCEPTANCE.matcher(
-                String.valueOf(members.bean(id, RaftNode.class).deployment().waitingFor()));
+                node.deployment().waitingFor() + " " + node.status().parked());
         return printed.find() ? printed.group() : "";
     }
 

@@ -120,7 +120,7 @@ class RocksDbMemberStoreTest extends DurableStoreContract {
             long acknowledged = 0;
             try (MemberStore small = open(directory)) {
                 disk.leave(1 << 20);
-                while (small.log().appendEntry(entry(acknowledged + 1, 1, new byte[10_000]))) {
+                while (small.log().appendEntry(entry(acknowledged + 1, 1, incompressible(acknowledged)))) {
                     acknowledged++;
                     assertThat(acknowledged).isLessThan(3_000);
                 }
@@ -133,5 +133,12 @@ class RocksDbMemberStoreTest extends DurableStoreContract {
                 assertThat(again.log().getLastLogIndex()).isGreaterThanOrEqualTo(acknowledged);
             }
         }
+    }
+
+    /** A flush would compress zeros and free their write-ahead log, so the disk might never fill. */
+    private static byte[] incompressible(long seed) {
+        byte[] bytes = new byte[10_000];
+        new Random(seed).nextBytes(bytes);
+        return bytes;
     }
 }
