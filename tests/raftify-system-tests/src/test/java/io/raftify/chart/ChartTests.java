@@ -246,7 +246,7 @@ class ChartTests {
     @Test
     @Tag("slow")
     void keepsTheAffinityOfTheUser() throws Exception {
-        Release release = Release.render("--set=clients.enabled=true", """
+        Release release = Release.render("--set=clients.enabled=true,members.requireSeparateNodes=false", """
                 --set-json=podSpec.affinity={"nodeAffinity": {}, "podAntiAffinity": {
                   "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 1, "podAffinityTerm": {"topologyKey": "rack"}}]}}""");
 
