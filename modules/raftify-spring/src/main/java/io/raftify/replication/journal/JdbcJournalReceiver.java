@@ -113,8 +113,9 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
         requireOwnTransactionOnly();
         transaction().executeWithoutResult(status -> {
             requireSharedConnection();
-            TransactionLimit.set(jdbc(), timeout());
-            storeBehindMarker(batch);
+            DatabaseProduct product = DatabaseProduct.of(jdbc());
+            TransactionLimit.set(jdbc(), product, timeout());
+            storeBehindMarker(batch, product);
         });
     }
 
@@ -122,7 +123,7 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
      * The marker's lock keeps another leader out. If {@link #insert} ends the transaction with a rollback, the marker is gone and the batch
      * fails. If it commits and then fails, the marker stays and stops the journal.
      */
-    private void storeBehindMarker(Batch<E> batch) {
+    private void storeBehindMarker(Batch<E> batch, DatabaseProduct product) {
         PositionRow position = positionRow();
         String marker = new Marker(batch.from(), batch.to()).newText();
         if (!position.replace(jdbc(), batch.from().toString(), marker)) {
@@ -130,10 +131,10 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
                     + "' is no longer " + batch.from()
                     + ". Another leader has probably stored these entries, which is harmless.");
         }
-        insertWatched(batch.entries());
-        if (!position.replace(jdbc(), marker, batch.to().toString())) {
+        boolean incomplete = RollbackWatch.mayLoseWrites(jdbc(), product, () -> insertWatched(batch.entries()));
+        if (incomplete || !position.replace(jdbc(), marker, batch.to().toString())) {
             throw new IllegalStateException(
-                    "The entries after " + batch.from() + " are sent again, because their transaction"
+                    "The entries after " + batch.from() + " are not stored, because their transaction"
                             + " was rolled back during insert(), as by a deadlock. Let insert() throw instead of retrying a statement.");
         }
     }

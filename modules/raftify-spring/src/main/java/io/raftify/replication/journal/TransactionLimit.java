@@ -1,7 +1,6 @@
 package io.raftify.replication.journal;
 
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -26,16 +24,15 @@ final class TransactionLimit {
 
     private TransactionLimit() {}
 
-    static void set(JdbcTemplate jdbc, Duration timeout) {
-        Product product = jdbc.execute((ConnectionCallback<Product>) Product::of);
-        if (product.name().equals("PostgreSQL")) {
+    static void set(JdbcTemplate jdbc, DatabaseProduct product, Duration timeout) {
+        if (product.isPostgreSql()) {
             String setting = product.majorVersion() >= FIRST_POSTGRESQL_WITH_TRANSACTION_TIMEOUT
                     ? "transaction_timeout"
                     : "idle_in_transaction_session_timeout";
             // If the session has a transaction_timeout, its timer is running, and ignores any new value but 0.
             jdbc.execute("SET LOCAL " + setting + " = 0");
             jdbc.execute("SET LOCAL " + setting + " = " + timeout.toMillis());
-        } else if (product.version().contains("MariaDB")) {
+        } else if (product.isMariaDb()) {
             Long usual = jdbc.queryForObject("SELECT @@SESSION." + MARIADB, Long.class);
             resetAfterTransaction(jdbc, "SET SESSION " + MARIADB + " = " + usual);
             jdbc.execute("SET SESSION " + MARIADB + " = " + timeout.toSeconds());
@@ -56,16 +53,5 @@ final class TransactionLimit {
                 }
             }
         });
-    }
-
-    /** MySQL's driver calls a MariaDB server MySQL, but reports its version. */
-    private record Product(String name, String version, int majorVersion) {
-        static Product of(Connection connection) throws SQLException {
-            DatabaseMetaData database = connection.getMetaData();
-            return new Product(
-                    database.getDatabaseProductName(),
-                    database.getDatabaseProductVersion(),
-                    database.getDatabaseMajorVersion());
-        }
     }
 }

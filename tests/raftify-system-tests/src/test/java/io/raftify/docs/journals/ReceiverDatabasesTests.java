@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -231,32 +232,69 @@ class ReceiverDatabasesTests {
     }
 
     @Test
-    void insertThatRetriesAfterADeadlockStoresNothing() throws Exception {
+    void insertThatRetriesAfterADeadlockStoresNothing() {
         assumeTrue(database == Database.MARIADB, "Other databases refuse all statements after a deadlock");
-        execute("INSERT INTO balances SELECT seq, 0 FROM seq_1_to_100");
-        AtomicInteger deadlocks = new AtomicInteger();
+
+        assertIsStoredOnlyByTheRetry(new Receiver(entries -> {
+            loseADeadlock();
+            write(entries);
+        }));
+    }
+
+    @Test
+    void insertThatCommitsAndContinuesAfterADeadlockStopsTheJournal() {
+        assumeTrue(database == Database.MARIADB, "Other databases refuse all statements after a deadlock");
+        Receiver receiver = new Receiver(entries -> {
+            execute("CREATE TABLE IF NOT EXISTS other (id bigint)");
+            write(entries.subList(0, 1));
+            loseADeadlock();
+            write(entries.subList(1, 2));
+        });
+
+        assertThatException()
+                .isThrownBy(() -> receiver.store(BATCH))
+                .withMessageContaining("rolled back during insert()");
+
+        assertThatExceptionOfType(MismatchException.class)
+                .isThrownBy(receiver::position)
+                .withMessageContaining("the entries 1 to 2");
+        assertThat(numbers()).isEmpty();
+    }
+
+    @Test
+    void insertMayContinueAfterADuplicateKey() {
+        assumeTrue(database == Database.MARIADB, "Only there are the server's rollbacks counted");
+        execute("INSERT INTO balances VALUES (1, 0)");
+        Receiver receiver = new Receiver(entries -> {
+            assertThatExceptionOfType(DuplicateKeyException.class)
+                    .isThrownBy(() -> execute("INSERT INTO balances VALUES (1, 0)"));
+            write(entries);
+        });
+
+        receiver.store(BATCH);
+
+        assertThat(receiver.position()).isEqualTo(BATCH.to());
+        assertThat(numbers()).containsExactly(1L, 2L);
+    }
+
+    /** Lets the server roll back the current transaction. */
+    private void loseADeadlock() throws Exception {
         try (Connection connection = pool.getConnection()) {
-            connection.setAutoCommit(false);
             JdbcClient rival = JdbcClient.create(new SingleConnectionDataSource(connection, true));
+            rival.sql("INSERT INTO balances SELECT seq, 0 FROM seq_1_to_100").update();
+            connection.setAutoCommit(false);
             // The server ends the transaction that has written less.
             rival.sql("UPDATE balances SET cents = 1 WHERE account > 10").update();
+            execute("UPDATE balances SET cents = 2 WHERE account = 1");
+            CompletableFuture<Integer> blocked = CompletableFuture.supplyAsync(() ->
+                    rival.sql("UPDATE balances SET cents = 1 WHERE account = 1").update());
 
-            assertIsStoredOnlyByTheRetry(new Receiver(entries -> {
-                execute("UPDATE balances SET cents = 2 WHERE account = 1");
-                CompletableFuture<Integer> blocked =
-                        CompletableFuture.supplyAsync(() -> rival.sql("UPDATE balances SET cents = 1 WHERE account = 1")
-                                .update());
-                try {
-                    execute("UPDATE balances SET cents = 2 WHERE account = 50");
-                } catch (PessimisticLockingFailureException deadlock) {
-                    deadlocks.incrementAndGet();
-                }
-                blocked.get(1, TimeUnit.MINUTES);
-                write(entries);
-            }));
+            assertThatExceptionOfType(PessimisticLockingFailureException.class)
+                    .isThrownBy(() -> execute("UPDATE balances SET cents = 2 WHERE account = 50"));
+
+            blocked.get(1, TimeUnit.MINUTES);
             connection.rollback();
         }
-        assertThat(deadlocks).hasValue(1);
     }
 
     private void assertIsStoredOnlyByTheRetry(Receiver receiver) {
