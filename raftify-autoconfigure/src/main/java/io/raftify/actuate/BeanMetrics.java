@@ -62,26 +62,21 @@ public final class BeanMetrics {
         }
     }
 
-    /** Registers the series of all journals. */
-    public void registerJournals(Supplier<List<JournalDescriptor>> journals) {
-        for (JournalDescriptor journal : journals.get()) {
-            Supplier<JournalDescriptor> now = () -> journals.get().stream()
-                    .filter(each -> each.name().equals(journal.name()))
-                    .findFirst()
-                    .orElseThrow();
-            Gauge.builder("raftify.journal.unsent", () -> now.get().unsent())
-                    .description("Entries that the journal's receiver lacks")
-                    .tag("journal", journal.name())
-                    .register(registry);
-            TimeGauge.builder("raftify.journal.oldest.age", () -> now.get().oldestMillis(), TimeUnit.MILLISECONDS)
-                    .description("The age of the oldest entry that the journal's receiver lacks")
-                    .tag("journal", journal.name())
-                    .register(registry);
-            Gauge.builder("raftify.journal.mismatch", () -> now.get().mismatch() ? 1 : 0)
-                    .description("1 on the leader if the journal's receiver cannot continue with its history")
-                    .tag("journal", journal.name())
-                    .register(registry);
-        }
+    /** Registers the series of one journal. */
+    public void registerJournal(Supplier<JournalDescriptor> journal) {
+        String name = journal.get().name();
+        Gauge.builder("raftify.journal.unsent", () -> journal.get().unsent())
+                .description("Entries that the journal's receiver lacks")
+                .tag("journal", name)
+                .register(registry);
+        TimeGauge.builder("raftify.journal.oldest.age", () -> journal.get().oldestMillis(), TimeUnit.MILLISECONDS)
+                .description("The age of the oldest entry that the journal's receiver lacks")
+                .tag("journal", name)
+                .register(registry);
+        Gauge.builder("raftify.journal.mismatch", () -> journal.get().mismatch() ? 1 : 0)
+                .description("1 on the leader if the journal's receiver cannot continue with its history")
+                .tag("journal", name)
+                .register(registry);
     }
 
     public void recordCommand(long nanos) {

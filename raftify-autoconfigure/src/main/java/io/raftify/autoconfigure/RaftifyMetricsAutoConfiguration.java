@@ -133,7 +133,9 @@ public final class RaftifyMetricsAutoConfiguration {
             } else {
                 beanMetrics.register(statistics.queries(), statistics::stateSizes);
                 beanMetrics.registerMaps(statistics::mapEntries, statistics::mapBytes);
-                beanMetrics.registerJournals(new JournalDescriptors(statistics));
+                statistics
+                        .journals()
+                        .forEach(journal -> beanMetrics.registerJournal(() -> JournalDescriptors.read(journal)));
             }
             for (ReplicatedMethod command : replicated.commands()) {
                 for (CommandListener.Outcome outcome : CommandListener.Outcome.values()) {

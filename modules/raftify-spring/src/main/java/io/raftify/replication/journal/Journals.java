@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -253,11 +254,13 @@ public final class Journals implements JournalRules {
                 });
     }
 
-    /** Empty without a member, and in a rehearsal. */
-    public List<JournalStatus> status() {
+    /** One reader for each journal. Empty without a member, and in a rehearsal. */
+    public List<Supplier<JournalStatus>> status() {
         RaftNode member = node;
         return member == null
                 ? List.of()
-                : connected.stream().map(each -> each.status(member)).toList();
+                : connected.stream()
+                        .<Supplier<JournalStatus>>map(each -> () -> each.status(member))
+                        .toList();
     }
 }

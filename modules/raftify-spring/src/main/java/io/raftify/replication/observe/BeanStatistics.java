@@ -17,9 +17,10 @@ public final class BeanStatistics {
 
     private final BeanCatalog catalog;
     private final ApplicationState state;
-    private final Supplier<List<JournalStatus>> journals;
+    private final Supplier<List<Supplier<JournalStatus>>> journals;
 
-    public BeanStatistics(BeanCatalog catalog, ApplicationState state, Supplier<List<JournalStatus>> journals) {
+    public BeanStatistics(
+            BeanCatalog catalog, ApplicationState state, Supplier<List<Supplier<JournalStatus>>> journals) {
         this.journals = journals;
         this.catalog = catalog;
         this.state = state;
@@ -46,8 +47,8 @@ public final class BeanStatistics {
         return figures;
     }
 
-    /** The journals that have a receiver on this member. It waits briefly for a running command. */
-    public List<JournalStatus> journals() {
+    /** One reader for each journal that has a receiver on this member. A reader waits briefly for a running command. */
+    public List<Supplier<JournalStatus>> journals() {
         return journals.get();
     }
 
