@@ -32,7 +32,8 @@ record NewClusterCheck(BackupStore store, String clusterName, Set<String> abando
                 ? null
                 : event + "but " + store
                         + " has backups of an earlier one. If the members should have data, check their"
-                        + " volumes. To continue from a backup, restart all members with raftify.backup.restore"
+                        + " volumes. If that cluster is still running, list its members in raftify.cluster.peers."
+                        + " To continue from a backup, restart all members with raftify.backup.restore"
                         + choice(lineages, newest) + ". To begin empty instead, restart them with "
                         + abandoning(lineages.notAbandoned()) + ".";
     }
