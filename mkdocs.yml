@@ -10,7 +10,7 @@ exclude_docs: |
   *.py
   __pycache__/
 not_in_nav: |
-  decisions/0*.md
+  contributing/decisions/0*.md
 
 extra:
   # Where the repository's files can be browsed, such as https://github.com/OWNER/NAME/blob/main.
@@ -117,7 +117,7 @@ nav:
       - Storage: storage.md
       - Extension points: extension-points.md
   - Contribute:
-      - Architecture: architecture.md
-      - Fault injection: fault-injection.md
-      - Releasing: releasing.md
-      - Decisions: decisions/README.md
+      - Architecture: contributing/architecture.md
+      - Fault injection: contributing/fault-injection.md
+      - Releasing: contributing/releasing.md
+      - Decisions: contributing/decisions/README.md

@@ -640,7 +640,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds sources, Javadoc, SBOMs and the CLI archive, and deploys to a directory. See docs/releasing.md. -->
+      <!-- Adds sources, Javadoc, SBOMs and the CLI archive, and deploys to a directory. See docs/contributing/releasing.md. -->
       <id>release</id>
       <properties>
         <release.directory>${maven.multiModuleProjectDirectory}/target/repository</release.directory>

@@ -1,4 +1,4 @@
-# See docs/releasing.md. Nothing becomes public until the owner publishes the deployment and the draft.
+# See docs/contributing/releasing.md. Nothing becomes public until the owner publishes the deployment and the draft.
 name: Release
 
 on:

@@ -17,7 +17,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- a few rounds of each rig in the ordinary build; see docs/fault-injection.md -->
+    <!-- a few rounds of each rig in the ordinary build; see docs/contributing/fault-injection.md -->
     <chaos.jvm.rounds>2</chaos.jvm.rounds>
     <chaos.loopback.rounds>1</chaos.loopback.rounds>
     <chaos.clients.rounds>1</chaos.clients.rounds>

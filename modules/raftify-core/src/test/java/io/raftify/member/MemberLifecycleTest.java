@@ -45,7 +45,7 @@ class MemberLifecycleTest {
     /** Of a snapshot. */
     private static final String STATE_FILE = "state";
 
-    /** What the engine keeps once per JVM and offers no way to end (docs/decisions/0004), and what this test starts. */
+    /** What the engine keeps once per JVM and offers no way to end (docs/contributing/decisions/0004), and what this test starts. */
     private static final Set<String> NOT_OF_A_MEMBER =
             Set.of("JRaft-Group-Default-Executor", "JRaft-Internal-Closure-Executor", "awaitility-thread");
 

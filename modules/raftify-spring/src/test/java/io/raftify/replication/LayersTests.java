@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Enforces the package structure that docs/architecture.md describes. */
+/** Enforces the package structure that docs/contributing/architecture.md describes. */
 @Tag("extended")
 @NullMarked
 class LayersTests {
@@ -264,7 +264,8 @@ class LayersTests {
                 return layer;
             }
         }
-        throw new AssertionError("The package '" + part + "' has no layer. Add it here and to docs/architecture.md.");
+        throw new AssertionError(
+                "The package '" + part + "' has no layer. Add it here and to docs/contributing/architecture.md.");
     }
 
     private static String partOf(JavaClass type) {

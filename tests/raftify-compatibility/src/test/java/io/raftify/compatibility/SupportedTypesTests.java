@@ -21,10 +21,6 @@ class SupportedTypesTests {
     private static final String ADVICE = "Add them to supported-types.txt and to the table in docs/compatibility.md";
     private static final Path DOCS = Path.of("../..", "docs");
 
-    /** These describe the implementation. */
-    private static final Set<String> CONTRIBUTOR_PAGES =
-            Set.of("architecture.md", "fault-injection.md", "releasing.md");
-
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`]+`");
 
     /** A word that two lowercase words follow begins a quoted message. */
@@ -86,10 +82,7 @@ class SupportedTypesTests {
     void manualUsesOnlySupportedTypes() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(Path.of("../..", "README.md")));
         try (Stream<Path> files = Files.list(DOCS)) {
-            files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(file ->
-                            !CONTRIBUTOR_PAGES.contains(file.getFileName().toString()))
-                    .forEach(pages::add);
+            files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
         }
         List<String> found = new ArrayList<>();
         for (Path page : pages) {
