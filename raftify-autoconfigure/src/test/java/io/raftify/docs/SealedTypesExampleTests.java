@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** The example of docs/sealed-types.md. */
+/** The example of the sealed type in docs/types.md. */
 @NullMarked
 class SealedTypesExampleTests {
 

@@ -36,6 +36,16 @@ import java.lang.annotation.Target;
  * <p>Any other comparator is unknown. An argument with one is accepted only if its order cannot matter: the command
  * just counts the elements, or passes them to {@code addAll} or {@code putAll} of a hashed or sorted collection. A
  * result with one keeps its order, but throws if the caller adds a key, or navigates to a key that it does not hold.
+ *
+ * <p>In an event, an exception or a value of a stored map, a {@code Map} with enum keys arrives as an {@code EnumMap},
+ * in the order of the enum. In an argument or a result, a null in place of an {@code Optional} may arrive as an empty
+ * {@code Optional}.
+ *
+ * <p>An immutable object without an {@code equals} method keeps its identity, if it is in a {@code static final} field
+ * of its class, of a supertype or of the enclosing class. If you rename the field of such a constant or of a
+ * comparator, mark it {@link Formerly}. If you edit a constant from {@code new Fee(1)} to {@code new Fee(2)}, stored
+ * objects keep the fee of 1. They get the fee of 2 only if {@code Fee} is like an enum: it has only private
+ * constructors, and no {@code equals}.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)

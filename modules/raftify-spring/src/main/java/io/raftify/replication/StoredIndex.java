@@ -25,6 +25,11 @@ import java.util.stream.Stream;
  * <p>A lookup reads the index once, and the map once for each entry that it returns. An insert or a removal writes one row to each index,
  * and a change of an entry's index key writes two. A row holds the index key and the map key.
  *
+ * <p>If the map's value and its key both have a component of some name, the value's counts. An index may declare a
+ * {@code long} as a {@code Long}, to start a range from null. It declares an {@code Optional<String>} as a
+ * {@code String}, which is null if that is empty. A write that leaves an index key unchanged does not write to that
+ * index.
+ *
  * @param <I> the record of the indexed components
  * @param <K> the map's keys
  * @param <V> the map's values

@@ -51,6 +51,19 @@ import java.util.stream.Stream;
  *
  * <p>{@code remove(key, value)}, {@code replace(key, old, new)} and {@code containsValue} compare arrays, and classes without
  * {@code equals}, by their content. A record's own {@code equals} compares arrays by identity, so two reads of such a record are not equal.
+ *
+ * <p>An immutable class needs a no-argument constructor, or one whose parameters are named like its fields. As a key or
+ * an index key, it needs one constructor that takes every field, and an {@code equals} method that compares every field
+ * exactly. The order of its fields and its {@code compareTo} are ignored.
+ *
+ * <p>With the Immutables library, declare the generated class and set {@code jdkOnly = true} in its style, because
+ * Guava's collections are not supported. A type with two or more default or derived attributes gets a transient helper
+ * field, so the start refuses it in a stored map or a heap field. Keep such values in a record.
+ *
+ * <p>So a command may write 300,000 tiny records with heaps of 256 MiB, and the maximum of 1,000,000 with 768 MiB.
+ * Allow more heap if values have 500 KB or more, because the G1 collector can need twice their size. A command beyond
+ * the limit is rolled back. With {@code atomic = false}, that holds only if it uses nothing but stored maps and
+ * immutable values, and if raftify can follow its code.
  */
 public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits DefaultStoredMap {
 

@@ -39,6 +39,19 @@ package io.raftify.convert;
  * <p>The fingerprint takes 11 bytes in each value. It includes the methods that the converter calls, if their package begins with the same
  * two segments, such as {@code com.shop}.
  *
+ * <p>Suitable stored forms are a record of the currency and the number for JavaMoney's {@code MonetaryAmount},
+ * {@code byte[]} for a protobuf message, {@code java.util.List<E>} for Vavr's {@code List<E>}, and {@code Map<K,
+ * Set<V>>} for Guava's {@code HashMultimap<K, V>}. Guava's {@code ImmutableSortedSet<E>} can be a {@code SortedSet<E>}
+ * in the heap and in calls.
+ *
+ * <p>{@link #toStored} may return the value itself, as a collection, a map or a concrete superclass. raftify then
+ * stores a plain copy, so a sorted value must be in the natural order. The converted type may be mutable, but a value
+ * must not refer back to the object that holds it. Remote calls use the stored form as JSON, unless the application's
+ * {@code JsonMapper} has a serializer for the type.
+ *
+ * <p>A JVM cannot load two converters for the same library class. So an edited converter needs a full restart under
+ * DevTools, and its deployment cannot be rehearsed in one JVM.
+ *
  * @param <T> the library's type
  * @param <S> the stored form
  * @since 0.1.0
