@@ -2,7 +2,12 @@ package io.raftify.coordination;
 
 import java.time.Duration;
 
-/** A held lock, renewed automatically until it is closed or lost. Any thread may use it. */
+/**
+ * A held lock, renewed automatically until it is closed or lost. Any thread may use it.
+ *
+ * <p>Leases are timed with {@link System#nanoTime()}, so neither a changed system clock nor a test's {@code TestTime}
+ * affects them.
+ */
 public interface Lease extends AutoCloseable {
 
     /**

@@ -32,6 +32,13 @@ import org.springframework.beans.factory.BeanFactory;
  * releases, and logs the locks that are still held. A job is code that takes the lock through a
  * {@code LockingTaskExecutor}, as ShedLock's annotation does, or in a task of a Spring scheduler. The shutdown does not
  * wait for other callers of {@code lock}.
+ *
+ * <p>To migrate from another provider, deploy three times. First add {@code raftify-coordination}. Then define a
+ * {@code LockProvider} that takes both the old lock and one from {@code RaftLockProvider.create(beanFactory)}. Finally
+ * remove that bean and the old provider, and set {@code raftify.coordination.shedlock.enabled=true}.
+ *
+ * <p>The lock of a killed holder stays until {@code lockAtMostFor}, unless an operator releases it with {@code raftify
+ * unlock}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
 

@@ -37,6 +37,9 @@ import org.springframework.util.ReflectionUtils;
  * <p>A member has at most 10,000 open requests for buckets, and retries a contended bucket for 10 s. Beyond either
  * limit, a request throws {@code OverloadedException}. Without a request timeout, a request waits for 20 s, and then
  * throws Bucket4j's {@code TimeoutException}.
+ *
+ * <p>The next request for the key of a deleted bucket starts a new one, with a new refill interval. For another expiry
+ * rule, return {@code RaftProxyManager.create(beanFactory, clientSideConfig)} from a bean method.
  */
 public final class RaftProxyManager extends AbstractCompareAndSwapBasedProxyManager<String> {
 

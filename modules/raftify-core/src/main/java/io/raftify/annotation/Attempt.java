@@ -4,6 +4,9 @@ package io.raftify.annotation;
  * One run of a {@link LeaderEffect}. Its {@link #position()} and {@link #number()} are not components, so {@code equals} and JSON leave them
  * out.
  *
+ * <p>Restored effects keep their positions, and new effects get higher ones. A retried dead letter keeps its id, but
+ * joins the end of the queue with a new position.
+ *
  * @param id a UUID that is the same for all attempts of one scheduled effect, on every member; the receiver can deduplicate by it
  * @param term the term of the leader that runs this attempt, usable as a fencing token
  */

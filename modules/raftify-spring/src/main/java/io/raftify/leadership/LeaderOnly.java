@@ -18,6 +18,9 @@ import java.lang.annotation.Target;
  * <p>The annotation is inherited from interfaces and superclasses, and can be used as a meta-annotation. A Spring proxy enforces it, so the
  * application fails to start if the proxy cannot intercept the method: it is private, static, final or a lifecycle callback, or a method
  * that is not leader-only calls it on {@code this}.
+ *
+ * <p>During a long query that comes before {@link Leadership#token()}, the leader does not step aside for up to 80 s,
+ * if it recognizes the job as one that takes a token.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
