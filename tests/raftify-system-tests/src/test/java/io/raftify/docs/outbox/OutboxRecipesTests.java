@@ -34,7 +34,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClientException;
 
-/** Runs the mirror of outbox.md, with the tables of that page, in real processes. Their logs are in {@code target/drills/outbox}. */
+/** Runs the mirror of database.md, with the tables of that page, in real processes. Their logs are in {@code target/drills/outbox}. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pauses processes with SIGSTOP")
 class OutboxRecipesTests {
@@ -83,7 +83,7 @@ class OutboxRecipesTests {
         Runtime.getRuntime().addShutdownHook(onExit);
         postgres.create();
         jdbc = postgres.jdbc();
-        SQL.matcher(Files.readString(Path.of("../../docs/outbox.md")))
+        SQL.matcher(Files.readString(Path.of("../../docs/database.md")))
                 .results()
                 .forEach(block -> jdbc.sql(block.group(1)).update());
     }

@@ -1,4 +1,4 @@
-/** The recipes of outbox.md and database.md, and their tests against PostgreSQL. No class here is a component, so the manual's other application scans none. */
+/** The recipes of database.md, and their tests against PostgreSQL. No class here is a component, so the manual's other application scans none. */
 @NullMarked
 package io.raftify.docs.outbox;
 
