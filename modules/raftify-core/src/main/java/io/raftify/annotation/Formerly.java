@@ -21,6 +21,12 @@ import java.lang.annotation.Target;
  * <p>The original name remains the serialized name, so versions from before and after the rename read each other's data.
  * Keep the annotation permanently, and leave its value unchanged if you rename again. For a field of the bean itself, use
  * {@link ReplicatedState#formerly()}.
+ *
+ * <p>A value can gain or lose a wrapper, which is a class with one field, without this annotation. That field may hold
+ * a number, a string, a time, an enum, a collection, an array or another wrapper, but not a map. Its value is converted
+ * as in any change of type, and the constructor must not change it. To replace {@code Money(int cents)} by
+ * {@code Price(int amount)}, mark {@code amount} as formerly {@code cents}. A map in an argument or in the value of a
+ * stored map can become a class whose fields are named like its keys.
  */
 @Target({ElementType.FIELD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

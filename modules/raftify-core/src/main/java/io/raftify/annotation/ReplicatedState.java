@@ -46,6 +46,8 @@ import java.lang.annotation.Target;
  * comparator, mark it {@link Formerly}. If you edit a constant from {@code new Fee(1)} to {@code new Fee(2)}, stored
  * objects keep the fee of 1. They get the fee of 2 only if {@code Fee} is like an enum: it has only private
  * constructors, and no {@code equals}.
+ *
+ * <p>A removed field needs no entry in {@code raftify.state.discard} if it had no initializer and is null everywhere.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)
