@@ -21,6 +21,10 @@ import org.springframework.http.ResponseEntity;
  * <p>Spring then gives an exception that wraps a failed call to the handler for {@code Exception}. If no handler of the class matches
  * the wrapper, the method above gets the cause. {@link #of} sees only that cause, and so ignores a status that the wrapper declares.
  *
+ * <p>An exception's message names members, so {@link #of} omits it. raftify's own handlers include it only if
+ * {@code spring.web.error.include-message} is {@code always}. They leave a failed call to Spring if an exception around it declares its
+ * own status, as an {@code ErrorResponse} or with {@code @ResponseStatus}.
+ *
  * @since 0.1.0
  */
 public final class RaftResponses {

@@ -22,7 +22,8 @@ public interface CommandContext {
 
     /**
      * Random numbers that are the same on every member and cannot be guessed from outside: their seed was drawn when the
-     * command was proposed.
+     * command was proposed. Each call has its own 128-bit seed, which is derived from {@code SecureRandom} and stored in the log. The
+     * values come from SHA-256, so one of them does not reveal another.
      */
     Random random();
 

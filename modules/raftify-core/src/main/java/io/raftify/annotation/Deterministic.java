@@ -19,7 +19,23 @@ import java.lang.annotation.Target;
  * <p>Only a mark on the creating method covers a command that creates an entity whose constructor takes a time or a random value.
  *
  * <p>Only {@link Kind#ATOMIC} and {@link Kind#TRANSACTION} change something at run time. The annotation suppresses findings only: a command
- * that is called past its proxy stays refused.
+ * that is called past its proxy stays refused. So does a query or a plain method that changes a replicated field, and a use of a field of
+ * an injected replicated bean.
+ *
+ * <p>This code needs no mark, because it cannot make members differ:
+ *
+ * <ul>
+ *   <li>A random value or a time that only reaches a logger, and an atomic counter that no command or query reads.
+ *   <li>A static map that caches immutable values with {@code computeIfAbsent}, if its function uses only the key.
+ *   <li>A change of case without a locale, unless the member's default language is Turkish, Azerbaijani or Lithuanian.
+ *   <li>A read of the state in the bean's {@code toString}, {@code equals} or {@code hashCode}, and {@code Math.pow(x, 2)}.
+ *   <li>A stored {@code Runnable} or {@code Callable} of your own class, if no command runs a task or passes one to a library.
+ *   <li>The {@code min} or {@code max} of a hash table's strings, whole numbers or times by their {@code compareTo}.
+ *   <li>A list that is copied from a hash table, and is only counted, asked with {@code contains}, or collected by {@code toMap} without a
+ *       merge function. The stream's functions must not write or throw.
+ * </ul>
+ *
+ * <p>A lazy bean whose proxy is created after the start only gets warnings.
  */
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR, ElementType.TYPE, ElementType.FIELD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -90,7 +106,11 @@ public @interface Deterministic {
         ORDER,
         /** The replicated state is read outside a command or query. */
         LOCAL_READ,
-        /** A command depends on a property, the default locale or the machine. */
+        /**
+         * A command depends on a property, the default locale or the machine. A setting is a finding only if raftify cannot read its value
+         * at the start, if the constructor of an argument or a stored value reads it, or if Spring Cloud can refresh it. For a property
+         * that a {@code @Bean} method passes to the bean, and that is the same on all members, mark that method.
+         */
         ENVIRONMENT,
         /** A command runs code by reflection. */
         REFLECTION,
@@ -107,6 +127,9 @@ public @interface Deterministic {
          *   <li>It states {@code atomic = false}, and calls an atomic command that can fail on purpose after a write.
          *   <li>It is atomic, and calls a command that states {@code atomic = false} and can write.
          * </ul>
+         *
+         * <p>The check does not compare conditions, so a second check of an item that has passed the first still counts as a failure. If
+         * it cannot tell where an object comes from, it takes a write to that object for a write to the state.
          *
          * <p>Mark the calling method or the inner command to suppress this. An exception that really follows a write still fails the
          * outermost command, even if it is caught. That needs a call through the proxy. For a call on {@code this}, only this check helps.

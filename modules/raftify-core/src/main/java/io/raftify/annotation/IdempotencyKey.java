@@ -17,7 +17,9 @@ import java.lang.annotation.Target;
  * After that, the same key is a new call. A call whose key is
  * {@code null} is always new. The key of a command that is called by a command is not looked at.
  *
- * <p>A retry still matches on a build in which an argument has gained a field that is null. The very first command of a
+ * <p>The order within a set or a map does not matter for a retry, unless the argument is sent as an object graph, as one with a cycle is.
+ *
+ * <p>A retry still matches on a build in which an argument has gained a field that is null or an empty {@code Optional}. The very first command of a
  * new cluster is an exception: if its arguments already had a null field, such a retry is rejected.
  */
 @Target(ElementType.PARAMETER)

@@ -14,6 +14,17 @@ import java.lang.annotation.Target;
  * that cannot be copied, such as an iterator, is returned as it is, with a warning. Returning a {@code StoredMap} or a view of one
  * throws {@link IllegalStateException}.
  *
+ * <p>The fields of an exception are copied too. Immutable records, Spring beans and resources such as an {@code SseEmitter} are not. A
+ * query that a command calls returns the live objects, and so does a plain getter that is called during startup. A getter that
+ * {@link Deterministic} allows otherwise returns a copy, which can be old.
+ *
+ * <p>A standalone member and the test kit warn of a change to a copy, a few seconds later or at the end of the test. That fires no alert,
+ * and clients never watch. The watch counts an object as saved once it is passed to a command, even if that command only reads it. It skips
+ * large results, a large state, and a collection that a read could load or change, such as a lazy list behind an unmodifiable view.
+ *
+ * <p>On a member, a query can take Spring Data's {@code Pageable} and return a {@code Page}. A client with such a bean fails to start,
+ * because raftify serializes no interface of a library. Pass the page's number and size instead, and return a record.
+ *
  * <p>A series of slow queries cannot starve commands. After commands have waited for a query, new queries wait as long
  * as those commands did, and at most 50 ms. That turn ends sooner if no further command arrives.
  */

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * A command was applied and threw an exception that cannot be rebuilt here: its class is unknown to this caller, has no
  * usable constructor, is a checked exception the method does not declare, or an error such as a stack overflow. The command counts as applied.
  *
- * <p>It also replaces an exception whose fields cannot be serialized, or would change in serialization. A
+ * <p>It also replaces an exception whose fields cannot be serialized, or would change in serialization. Examples are an
+ * entity with a cycle, more than 64 KB of fields, and a message that depends on a transient field. A
  * {@code ResponseStatusException} or another {@code ErrorResponseException} is rebuilt with its status, headers and
  * problem detail. For that, its extra properties and message arguments must be strings, booleans, {@code Integer},
  * {@code Long}, {@code BigDecimal} or {@code UUID}.
