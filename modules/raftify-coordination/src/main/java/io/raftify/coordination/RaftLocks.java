@@ -19,6 +19,11 @@ import java.util.Optional;
  *
  * <p>A shutdown releases a lock whose grant has not reached its caller, or whose lease is being closed. A lease that is still open expires
  * instead, because its holder may be working.
+ *
+ * <p>To remove the module, first deploy a build that no longer uses it. Then replace the dependency with the beans
+ * {@code new RetiredBean("raftifyLocks", "raftify.locks.")} and {@code new RetiredBean("raftifyValues",
+ * "raftify.values.")}. They delete the module's data, so do not roll back. Before you add the module again, every
+ * member must have written a snapshot without that data: run a command, then {@code raftify snapshot} on each.
  */
 public interface RaftLocks {
 

@@ -48,6 +48,9 @@ import java.lang.annotation.Target;
  * constructors, and no {@code equals}.
  *
  * <p>A removed field needs no entry in {@code raftify.state.discard} if it had no initializer and is null everywhere.
+ *
+ * <p>The start fails if an edited constructor of a record would change a stored value. A constructor may still replace
+ * null by a default, fill a new component, and change trailing zeros or the order of a set or map.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)
