@@ -21,6 +21,42 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints the state in a backup or a stopped member's data directory as JSON lines.",
             "If files are damaged, prints every row that is certain, names the gaps and exits with 1."
+        },
+        footer = {
+            "",
+            "The \"type\" of a line is one of these:",
+            "  snapshot  The log index of the snapshot, and the number of later commands.",
+            "  field     A field with its value, or the number of its entries or elements.",
+            "  entry     One item of a map. Stored maps come last, in key order.",
+            "  element   One item of a collection.",
+            "  object    A deeply nested object, to which another line refers by \"$ref\".",
+            "  stream    A part of a bean's streamed state, with its offset and bytes.",
+            "  timer     A pending timer, an effect or a dead letter (bean raftifyTimers).",
+            "  schedule  A recurring task (bean raftifyTimers).",
+            "  row       The raw bytes of an entry that cannot be decoded.",
+            "  command   A command after the snapshot. A UUID argument is in Base64.",
+            "  gap       A place where rows may be missing, and the cause.",
+            "  end       The last line. It counts gaps and doubtful lines, and has warnings.",
+            "",
+            "A gap may lack the keys above \"after\", up to \"upTo\". Without one of them, it reaches that end of the map. An entry in that range is still correct.",
+            "With \"file\":\"state\", any ordinary field may be missing. With \"file\":\"log\", no row is missing, but \"commandsAfter\" is null.",
+            "The lines of --doubtful have types such as doubtful-entry.",
+            "",
+            "Values are printed like this:",
+            "  Numbers have every digit, and a BigDecimal keeps its scale.",
+            "  Enums, UUIDs, times, NaN and infinity are strings. A byte[] is Base64.",
+            "  Optional, AtomicLong and other holders are their content, or null.",
+            "  Records and classes are objects.",
+            "  A sealed type has its subtype in \"$type\", and an enum constant in \"$value\".",
+            "  A nested map in heap state is an array of {\"key\":...,\"value\":...}.",
+            "  A map within a value of a StoredMap is an object, with the keys as text.",
+            "",
+            "In heap state, an object that occurs more than once has an \"$id\" at first, and is {\"$ref\":ID} elsewhere.",
+            "Such a collection is first {\"$id\":ID,\"$value\":[...]}. If it is a replicated field, its field line has the \"$id\".",
+            "A heap field of yours named $x is printed as $$$$x.",
+            "A bean, constant or field with @Formerly may have its former name.",
+            "Locks, buckets and metadata are fields of the beans of raftify-coordination.",
+            "A backup is unpacked in java.io.tmpdir, which needs space for it."
         })
 final class Dump extends Subcommand {
 

@@ -108,7 +108,11 @@ final class MembershipCommands {
 
     @Command(
             name = "add",
-            description = "Adds a member that runs with an empty data directory, and waits until it is filled.")
+            description = {
+                "Adds a member that runs with an empty data directory, and waits until it is filled.",
+                "Of two requests for one member, the later one wins.",
+                "This command repeats its request, so stop it with Ctrl-C before you run 'remove'."
+            })
     static final class Add extends Subcommand {
 
         @Parameters(index = "0", paramLabel = "MEMBER", description = "Its node id.")
@@ -134,7 +138,9 @@ final class MembershipCommands {
         }
     }
 
-    @Command(name = "promote", description = "Lets a learner vote.")
+    @Command(
+            name = "promote",
+            description = {"Lets a learner vote.", "Waits until it is at most about a second behind the leader."})
     static final class Promote extends Subcommand {
 
         @Parameters(index = "0", paramLabel = "MEMBER")
@@ -146,7 +152,13 @@ final class MembershipCommands {
         }
     }
 
-    @Command(name = "demote", description = "Makes a voter a learner.")
+    @Command(
+            name = "demote",
+            description = {
+                "Makes a voter a learner.",
+                "Waits until a majority of the remaining voters has caught up.",
+                "The last member of an old build waits until a voter of the new build has the same state."
+            })
     static final class Demote extends Subcommand {
 
         @Parameters(index = "0", paramLabel = "MEMBER")
@@ -158,7 +170,14 @@ final class MembershipCommands {
         }
     }
 
-    @Command(name = "remove", description = "Removes a member, whether it runs or not.")
+    @Command(
+            name = "remove",
+            description = {
+                "Removes a member, whether it runs or not.",
+                "Waits until a majority of the remaining voters has caught up.",
+                "Is refused while too few of them are running.",
+                "The last member of an old build waits until a voter of the new build has the same state."
+            })
     static final class Remove extends Subcommand {
 
         @Parameters(index = "0", paramLabel = "MEMBER")
@@ -179,7 +198,13 @@ final class MembershipCommands {
         }
     }
 
-    @Command(name = "transfer", description = "Lets another member lead.")
+    @Command(
+            name = "transfer",
+            description = {
+                "Lets another member lead.",
+                "Waits until that member is at most about a second behind the leader.",
+                "Is refused if it is stopped, or if it runs a new build that does not decide yet."
+            })
     static final class Transfer extends Subcommand {
 
         @Parameters(index = "0", paramLabel = "MEMBER")

@@ -33,6 +33,12 @@ import tools.jackson.databind.JsonNode;
             "Shows and changes a cluster through the actuator of any member.",
             "'describe', 'dump', 'verify', 'migrate' and 'restore' work on files, and need no member."
         },
+        footer = {
+            "",
+            "An address is a URL, HOST:PORT or a local port. A timeout can also be written as 90s or 5m.",
+            "RAFTIFY_DEBUG=1 prints the stack trace of an unexpected error.",
+            "For completion in bash and zsh, run: source <(raftify generate-completion)"
+        },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:Done.",

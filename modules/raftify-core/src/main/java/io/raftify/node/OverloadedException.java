@@ -3,7 +3,15 @@ package io.raftify.node;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 
-/** Too many proposals are waiting, or the answer would come too late. Trying again after a pause may help; more load will not. */
+/**
+ * Too many proposals are waiting, or the answer would come too late. Trying again after a pause may help; more load will not.
+ *
+ * <p>The leader measures a backlog for a second before it refuses, so the first calls of a burst can time out instead. It goes by its
+ * present speed, so a JVM that has just started can refuse calls that it would have answered in time.
+ *
+ * <p>Each member has one queue, and all clients share another. So one client's flood delays the other clients, and a batch delays the
+ * other callers of its member. While a batch waits, calls with a timeout below a second fail on all members.
+ */
 public final class OverloadedException extends ProposalRejectedException {
 
     private static final long serialVersionUID = -8171999233101333355L;
