@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -137,6 +138,9 @@ class DocumentationTest {
         List<Path> pages = new ArrayList<>(List.of(
                 ROOT.resolve("README.md"),
                 ROOT.resolve("CONTRIBUTING.md"),
+                ROOT.resolve("tests/README.md"),
+                ROOT.resolve("tests/raftify-compatibility/README.md"),
+                ROOT.resolve("benchmarks/README.md"),
                 ROOT.resolve("CHANGELOG.md"),
                 ROOT.resolve("SECURITY.md")));
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
@@ -146,15 +150,16 @@ class DocumentationTest {
     }
 
     /** The anchors of a page's headings, as they are made from their text. */
-    private static List<String> headings(Path page) throws IOException {
+    static List<String> headings(Path page) throws IOException {
         return Files.readString(page)
                 .lines()
                 .filter(line -> line.startsWith("#"))
-                .map(line -> line.replaceFirst("^#+ ", "")
-                        .toLowerCase()
-                        .replaceAll("[^a-z0-9 _-]", "")
-                        .replace(' ', '-'))
+                .map(line -> anchor(line.replaceFirst("^#+ ", "")))
                 .toList();
+    }
+
+    static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
     }
 
     static List<JsonNode> properties() throws IOException {

@@ -61,8 +61,10 @@ class DocumentedNamesTests {
     @Test
     void indexAndSiteListEveryGuide() throws IOException {
         List<String> guides;
-        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-            guides = files.map(file -> file.getFileName().toString())
+        Path docs = ROOT.resolve("docs");
+        // The decisions lie deeper, and have an index of their own.
+        try (Stream<Path> files = Files.walk(docs, 2)) {
+            guides = files.map(file -> docs.relativize(file).toString().replace('\\', '/'))
                     .filter(name -> name.endsWith(".md") && !name.equals("README.md"))
                     .toList();
         }
@@ -70,8 +72,8 @@ class DocumentedNamesTests {
         assertThat(Files.readString(ROOT.resolve("README.md"))).contains("(docs/README.md)");
         assertThat(guides)
                 .isNotEmpty()
-                .isSubsetOf(find("\\(([\\w-]+\\.md)\\)", List.of(ROOT.resolve("docs/README.md"))))
-                .isSubsetOf(find(": ([\\w-]+\\.md)", List.of(ROOT.resolve("mkdocs.yml"))));
+                .isSubsetOf(find("\\(([\\w/-]+\\.md)\\)", List.of(ROOT.resolve("docs/README.md"))))
+                .isSubsetOf(find(": ([\\w/-]+\\.md)", List.of(ROOT.resolve("mkdocs.yml"))));
     }
 
     @Test
