@@ -47,56 +47,57 @@ nav:
       - Time and effects: guide/time-and-effects.md
       - Test the service: guide/testing.md
       - Deploy a change: guide/deploying.md
-      - Run it in production: guide/running.md
       - Recover from a failure: guide/recovering.md
-  - Adopt raftify:
+  - Start:
       - Use cases: use-cases.md
-      - Guarantees: guarantees.md
       - Getting started: getting-started.md
-      - From a JPA application: from-jpa.md
-      - Beside a database: database.md
-      - Kotlin: kotlin.md
-  - Commands and queries:
+      - From raftify for Rust: raftify-comparison.md
+  - Write beans:
       - Commands: commands.md
       - Queries: queries.md
       - Errors and retries: retries.md
       - Determinism: determinism.md
       - Cluster time: time.md
       - Testing: testing.md
+      - Kotlin: kotlin.md
+      - Annotations: annotations.md
   - State:
       - State: state.md
       - Supported types: types.md
-      - Sealed types: sealed-types.md
       - Converters: converters.md
       - Large state: large-state.md
       - Indexes: indexes.md
       - Bulk changes: bulk-changes.md
-  - Timers, events and locks:
+      - Erasure: erasure.md
+  - React:
       - Timers: timers.md
       - Effects: effects.md
-      - Journals: journals.md
-      - Move a running service: moving.md
-      - Outbox recipes: outbox.md
       - Events: events.md
-      - Recipes for browsers and jobs: recipes.md
-      - Leader-only tasks: leader-only.md
       - Locks: locks.md
+      - Leader-only tasks: leader-only.md
+      - Recipes: recipes.md
+  - Databases:
+      - Beside a database: database.md
+      - Journals: journals.md
+      - From a JPA application: from-jpa.md
+      - Move a running service: moving.md
   - Clients:
       - Client mode: clients.md
       - Remote clients: remote-clients.md
-  - Change and deploy:
+  - Change:
       - Changing commands: changing-commands.md
       - Changing state: changing-state.md
       - Upgrading raftify: upgrading.md
       - Opening old data: old-data.md
   - Run:
       - Production: production.md
-      - Kubernetes: kubernetes.md
       - Security: security.md
+      - Kubernetes: kubernetes.md
       - Monitoring: monitoring.md
       - Membership: membership.md
       - Startup time: startup.md
-      - Erasure: erasure.md
+      - Storage: storage.md
+      - Actuator API: actuator.md
   - Recover:
       - Troubleshooting: troubleshooting.md
       - Member states: member-states.md
@@ -105,19 +106,16 @@ nav:
       - Full disk: full-disk.md
       - Dump the state: dump.md
   - Reference:
-      - Annotations: annotations.md
+      - Guarantees: guarantees.md
       - Properties: configuration.md
       - Limits: limits.md
       - CLI: cli.md
-      - Actuator API: actuator.md
       - Compatibility: compatibility.md
-      - Performance: performance.md
-      - From raftify for Rust: raftify-comparison.md
-  - Advanced:
-      - Storage: storage.md
       - Extension points: extension-points.md
+      - Performance: performance.md
   - Contribute:
       - Architecture: contributing/architecture.md
+      - Files on disk: contributing/files.md
       - Fault injection: contributing/fault-injection.md
       - Releasing: contributing/releasing.md
       - Decisions: contributing/decisions/README.md
