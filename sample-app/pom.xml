@@ -80,7 +80,7 @@
           <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
-              <!-- answers the JVM's question about native access on JDK 24 and later; see docs/troubleshooting.md -->
+              <!-- answers the JVM's question about native access on JDK 24 and later; see docs/compatibility.md -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
