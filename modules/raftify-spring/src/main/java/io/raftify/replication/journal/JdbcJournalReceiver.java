@@ -75,6 +75,10 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
      * Writes the entries of one or more whole commands, through the data source of the transaction manager. Any exception rolls them back,
      * together with the position. It must not commit, as a {@code CREATE TABLE} does on many databases. It must not continue after a
      * deadlock.
+     *
+     * <p>It must take its connection from Spring, as {@code JdbcClient}, JPA and Boot's {@code DSLContext} do. raftify cannot see a write
+     * on a connection from {@code DataSource.getConnection()}, and a retry repeats that write. Give such a library a {@link
+     * TransactionAwareDataSourceProxy}.
      */
     protected abstract void insert(List<Entry<E>> entries) throws Exception;
 
@@ -132,9 +136,15 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
                     + ". Another leader has probably stored these entries, which is harmless.");
         }
         boolean incomplete = RollbackWatch.mayLoseWrites(jdbc(), product, () -> insertWatched(batch.entries()));
-        if (incomplete || !position.replace(jdbc(), marker, batch.to().toString())) {
+        if (incomplete) {
+            throw new IllegalStateException("The entries after " + batch.from()
+                    + " are not confirmed, because a statement or the whole transaction was rolled back during insert(),"
+                    + " and the transaction has ended there. Let insert() throw after a deadlock. Remove any statement that"
+                    + " commits, such as a CREATE TABLE.");
+        }
+        if (!position.replace(jdbc(), marker, batch.to().toString())) {
             throw new IllegalStateException(
-                    "The entries after " + batch.from() + " are not stored, because their transaction"
+                    "The entries after " + batch.from() + " are sent again, because their transaction"
                             + " was rolled back during insert(), as by a deadlock. Let insert() throw instead of retrying a statement.");
         }
     }

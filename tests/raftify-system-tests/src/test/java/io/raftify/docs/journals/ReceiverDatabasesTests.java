@@ -233,7 +233,7 @@ class ReceiverDatabasesTests {
 
     @Test
     void insertThatRetriesAfterADeadlockStoresNothing() {
-        assumeTrue(database == Database.MARIADB, "Other databases refuse all statements after a deadlock");
+        assumeTrue(database == Database.MARIADB, "The test relies on how MariaDB chooses the loser of a deadlock");
 
         assertIsStoredOnlyByTheRetry(new Receiver(entries -> {
             loseADeadlock();
@@ -243,7 +243,7 @@ class ReceiverDatabasesTests {
 
     @Test
     void insertThatCommitsAndContinuesAfterADeadlockStopsTheJournal() {
-        assumeTrue(database == Database.MARIADB, "Other databases refuse all statements after a deadlock");
+        assumeTrue(database == Database.MARIADB, "The test relies on how MariaDB chooses the loser of a deadlock");
         Receiver receiver = new Receiver(entries -> {
             execute("CREATE TABLE IF NOT EXISTS other (id bigint)");
             write(entries.subList(0, 1));
@@ -275,6 +275,24 @@ class ReceiverDatabasesTests {
 
         assertThat(receiver.position()).isEqualTo(BATCH.to());
         assertThat(numbers()).containsExactly(1L, 2L);
+    }
+
+    /** The server's count cannot tell this from a deadlock. */
+    @Test
+    void insertThatCommitsAndContinuesAfterADuplicateKeyIsToldToRemoveTheCommit() {
+        assumeTrue(database == Database.MARIADB, "Only there are the server's rollbacks counted");
+        execute("INSERT INTO balances VALUES (1, 0)");
+        Receiver receiver = new Receiver(entries -> {
+            execute("CREATE TABLE IF NOT EXISTS other (id bigint)");
+            assertThatExceptionOfType(DuplicateKeyException.class)
+                    .isThrownBy(() -> execute("INSERT INTO balances VALUES (1, 0)"));
+            write(entries);
+        });
+
+        assertThatException().isThrownBy(() -> receiver.store(BATCH)).withMessageContaining("CREATE TABLE");
+
+        assertThatExceptionOfType(MismatchException.class).isThrownBy(receiver::position);
+        assertThat(numbers()).isEmpty();
     }
 
     /** Lets the server roll back the current transaction. */
