@@ -46,7 +46,7 @@ final class StateWrites {
                     + "|java/util/(Optional\\w*|Objects|UUID|stream/\\w*Stream) |java/util/\\w+ <init>"
                     + "|java/util/concurrent/CompletableFuture (completed|failed)|\\S+/(Log|Logger) |kotlin/jvm/internal/Intrinsics "
                     + "|(java/util/(?!function/)\\S+|io/raftify/replication/StoredMap) (get|getFirst|getLast|getOrDefault|getKey|getValue|contains\\w*"
-                    + "|size|isEmpty|iterator|hasNext|next|stream|values|keySet|entrySet|reversed|sequenced\\w+|of|copyOf)\\(");
+                    + "|size|isEmpty|iterator|hasNext|next|stream|of|copyOf|" + Views.OF_WHOLE + ")\\(");
 
     /** The last part of a path that leads to an object of a class that the state has. */
     private static final String ENTITY = "<entity>";

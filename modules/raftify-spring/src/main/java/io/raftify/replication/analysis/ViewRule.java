@@ -24,7 +24,7 @@ record ViewRule(Reach reach) {
     private static final Pattern WRAPS = Pattern.compile(
             "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable");
     private static final Pattern VIEWS = Pattern.compile(
-            "java/util/\\S+ (keySet|navigableKeySet|values|entrySet|sub\\w+|head\\w+|tail\\w+|descending\\w+|reversed|sequenced\\w+)\\(");
+            "java/util/\\S+ (" + Views.OF_WHOLE + "|navigableKeySet|sub\\w+|head\\w+|tail\\w+|descending\\w+)\\(");
 
     List<Finding> check() {
         List<Finding> found = new ArrayList<>();
