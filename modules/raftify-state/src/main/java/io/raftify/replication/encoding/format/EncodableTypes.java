@@ -29,6 +29,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -65,6 +68,15 @@ final class EncodableTypes {
             NavigableMap.class,
             ConcurrentMap.class,
             EnumSet.class);
+
+    /**
+     * What to declare instead of a sequenced interface. Supporting these needs a new format level, because an outcome stores the fields
+     * of an exception only if their types are supported.
+     */
+    private static final Map<Class<?>, String> INSTEAD_OF_SEQUENCED = Map.of(
+            SequencedCollection.class, "List or Deque",
+            SequencedSet.class, "LinkedHashSet or NavigableSet",
+            SequencedMap.class, "LinkedHashMap or NavigableMap");
 
     private static final TypeFold<Boolean> COMPOSITE_KEYS = TypeFold.any(
             ValueType::treeTypes,
@@ -177,6 +189,10 @@ final class EncodableTypes {
         if (raw.getName().equals("io.raftify.replication.StoredMap")) {
             return "a StoredMap can only be a replicated field itself; pass and return a copy of its entries, and replace"
                     + " nested maps by one StoredMap with a record key";
+        }
+        if (INSTEAD_OF_SEQUENCED.containsKey(raw)) {
+            return name(type) + " is not among the interfaces that raftify stores; declare it as a "
+                    + INSTEAD_OF_SEQUENCED.get(raw) + ", which has the same methods";
         }
         boolean concrete = raw.getName().startsWith("java.util.")
                 && (raw == EnumMap.class || (ClassUtils.hasConstructor(raw) && isPubliclyCreatable(raw)));
