@@ -62,7 +62,7 @@ class LocalViewTests {
         checking(DeterminismCheck.STRICT, context(bean))
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContaining("view of a collection that is not in the state"));
+                        .hasMessageContaining("view of another collection"));
     }
 
     @Test

@@ -312,7 +312,7 @@ enum Cause {
             "Create the view in a method instead of storing it. To keep the present content, store a copy, such as List.copyOf."),
     STORED_LOCAL_VIEW(
             Kind.UNREPLICATED,
-            "stores a view of a collection that is not in the state",
+            "stores a view of another collection",
             "neither a snapshot nor a rollback can restore such a view.",
             "Store a copy, such as new ArrayList<>(view) or new TreeSet<>(view)."),
     UNCOPIED_RESULT(

@@ -82,15 +82,26 @@ final class Ownership {
 
     /** @param trace has not begun */
     Ownership(Reach reach, Trace trace, Predicate<Field> isRoot) {
+        this(reach, trace, isRoot, step -> true);
+    }
+
+    private Ownership(Reach reach, Trace trace, Predicate<Field> isRoot, Predicate<Step> continues) {
         this.reach = reach;
         this.isRoot = isRoot;
         this.trace = trace;
-        followPending();
+        followPending(continues);
     }
 
-    private void followPending() {
+    /** Shows each step of the trace to a visitor, which may add further ones, and returns whether to follow the step. */
+    static void walk(Reach reach, Trace trace, Predicate<Field> isRoot, Predicate<Step> visitor) {
+        Ownership unused = new Ownership(reach, trace, isRoot, visitor);
+    }
+
+    private void followPending(Predicate<Step> continues) {
         for (Step step = trace.next(); step != null; step = trace.next()) {
-            follow(step);
+            if (continues.test(step)) {
+                follow(step);
+            }
         }
     }
 
@@ -99,7 +110,7 @@ final class Ownership {
         for (int i = 0; i < libraryCalls.size(); i++) {
             Step step = libraryCalls.get(i);
             followOperands((Call) step.site(), step);
-            followPending();
+            followPending(any -> true);
         }
         return this;
     }

@@ -1,44 +1,78 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.Trace.Step;
 import io.raftify.replication.bytecode.Instructions;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds a field of the state that gets a view of another one, or a part of its former value. A snapshot stores the two as separate collections. */
+/** Finds a view of a collection that gets into the state. A snapshot stores the two as separate collections, or cannot store the view. */
 @NullMarked
 record ViewRule(Reach reach) {
 
-    private static final Pattern WRAPS = Pattern.compile(
-            "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable");
-    private static final Pattern VIEWS = Pattern.compile(
-            "java/util/\\S+ (" + Views.OF_WHOLE + "|navigableKeySet|sub\\w+|head\\w+|tail\\w+|descending\\w+)\\(");
+    private static final Deterministic.Kind KIND = Cause.STORED_VIEW.kind();
+
+    /** A view of their result is stored like a copy. That does not hold for the views of {@code Map.of}. */
+    private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile("java/util/(List (of|copyOf)|stream/Stream toList"
+            + "|stream/Collectors toUnmodifiableList|Collections (nCopies|(empty|singleton)Map))\\("
+            + "|com/google/common/collect/Immutable");
+
+    private static final Pattern COLLECTS = Pattern.compile("java/util/stream/\\w+ collect(ingAndThen)?\\(");
 
     List<Finding> check() {
         List<Finding> found = new ArrayList<>();
+        StoredViews views = new StoredViews(reach);
         reach.state().storedFields().forEach((field, bean) -> {
-            if (mayHoldView(field) && !reach.state().isReviewed(field, Cause.STORED_VIEW.kind())) {
-                assignmentsOf(field).forEach(assignment -> check(field, assignment, bean, found));
+            List<List<String>> paths =
+                    StoredViews.pathsIn(ResolvableType.forField(field)).toList();
+            if (paths.isEmpty() || reach.state().isReviewed(field, KIND)) {
+                return;
+            }
+            List<Site> assignments = assignmentsOf(field)
+                    .filter(assignment -> !reach.isReviewed(assignment.code(), KIND))
+                    .toList();
+            for (Site assignment : assignments) {
+                wrappedBy(assignment, field)
+                        .findFirst()
+                        .ifPresent(original -> found.add(finding(bean, assignment, viewOf(original, field))));
+            }
+            for (List<String> path : paths) {
+                for (Step view : views.in(field, path, assignments)) {
+                    // A getter that creates a view is correct. Its caller stores the view.
+                    Site site = view.calls().isEmpty() ? view.site() : view.calls().getLast();
+                    if (!isReviewed(site)) {
+                        problemWith(view, field).ifPresent(problem -> found.add(finding(bean, site, problem)));
+                    }
+                }
             }
         });
-        return found;
+        return found.stream().distinct().toList();
     }
 
-    private static boolean mayHoldView(Field field) {
-        return field.getType().isInterface()
-                && (Iterable.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType()));
+    private static Finding finding(Class<?> bean, Site site, Finding.Problem problem) {
+        return new Finding(new Finding.Place(bean, site.place(), site.code().describe(false), null), problem);
+    }
+
+    private static Finding.Problem viewOf(Field original, Field field) {
+        return Cause.STORED_VIEW.problem(WriteRule.nameOf(field) + " of " + WriteRule.nameOf(original));
+    }
+
+    private boolean isReviewed(Site site) {
+        return reach.isOutside(site) ? reach.isReviewed(site.code(), KIND) : reach.entryTo(site, KIND) == null;
     }
 
     /** Most classes create no view, so their methods need not be analyzed. */
@@ -48,56 +82,81 @@ record ViewRule(Reach reach) {
                 .flatMap(file -> file.methods.stream())
                 .flatMap(Instructions::of)
                 .anyMatch(each ->
-                        each instanceof MethodInsnNode call && isView(call.owner + " " + call.name + call.desc));
+                        each instanceof MethodInsnNode call && Views.isCreatedBy(call.owner + " " + call.name + call.desc));
         return Stream.concat(
                         createsViews ? reach.assignments(field).stream() : Stream.empty(), reach.writes(field).stream())
                 .distinct();
     }
 
-    private void check(Field field, Site assignment, Class<?> bean, List<Finding> found) {
-        Code method = assignment.code();
-        if (reach.isReviewed(method, Cause.STORED_VIEW.kind())) {
-            return;
+    private Optional<Finding.Problem> problemWith(Step view, Field field) {
+        Call creation = (Call) view.site();
+        Trace trace = new Trace(reach, new SourceValue(1));
+        trace.add(creation.arguments().getFirst(), List.of(), view.calls());
+        List<Field> originals = new ArrayList<>();
+        boolean modifiable = creation.isLater();
+        for (Step step = trace.next(); step != null; step = trace.next()) {
+            Optional<Field> stored = storedFieldAt(step.site()).findFirst();
+            if (stored.isPresent()) {
+                originals.add(stored.get());
+            } else {
+                modifiable |= followToModifiable(trace, step);
+            }
         }
-        List<Call> views = valuesBehind(assignment.operand(0), call -> false)
-                .filter(source -> source instanceof Call call && isView(call.key()))
-                .map(Call.class::cast)
-                .toList();
-        Finding.Place place = new Finding.Place(bean, assignment.place(), method.describe(false), null);
-        Optional<Field> original = views.stream()
-                .flatMap(view -> originalsOf(view, field, assignment))
-                .findFirst();
-        if (original.isPresent()) {
-            String names = WriteRule.nameOf(field) + " of " + WriteRule.nameOf(original.get());
-            found.add(new Finding(place, Cause.STORED_VIEW.problem(names)));
-        } else if (views.stream().anyMatch(this::isOfModifiableLocal)) {
-            found.add(new Finding(place, Cause.STORED_LOCAL_VIEW.problem(WriteRule.nameOf(field))));
+        if (creation.is(Views.UNMODIFIABLE)) {
+            // Any other field may hand its collection over to the view, which only wrappedBy can tell.
+            return originals.stream()
+                    .filter(original -> reach.state().contains(original)
+                            && reach.writes(original).isEmpty())
+                    .findFirst()
+                    .map(original -> viewOf(original, field));
         }
+        if (!originals.isEmpty()) {
+            return Optional.of(viewOf(originals.getFirst(), field));
+        }
+        return modifiable || trace.exceedsBounds()
+                ? Optional.of(Cause.STORED_LOCAL_VIEW.problem(WriteRule.nameOf(field)))
+                : Optional.empty();
     }
 
-    /** A view of an unmodifiable collection is stored like a copy. The collection of a parameter may be modifiable. */
-    private boolean isOfModifiableLocal(Call view) {
-        if (!view.is(VIEWS)) {
+    /** Continues the trace of a collection. Returns whether it ends here at one that may be modifiable. */
+    private boolean followToModifiable(Trace trace, Step step) {
+        Site site = step.site();
+        if (site instanceof Call call) {
+            if (call.is(CREATES_UNMODIFIABLE) || call.is(Views.UNMODIFIABLE)) {
+                return false;
+            }
+            if (!call.isLater() && (call.is(Views.OF_RECEIVER) || call.is(COLLECTS))) {
+                trace.add(call.is(COLLECTS) ? call.arguments().getLast() : call.receiver(), List.of(), step.calls());
+                return false;
+            }
+            // The methods that a bean's constructor calls are not known.
+            return reach.isOutside(call)
+                    ? call.owner().startsWith("java/")
+                    : call.isLater() || reach.targets(call).isEmpty();
+        }
+        if (site.instruction() instanceof FieldInsnNode) {
+            reach.fields(Stream.of(site))
+                    .flatMap(reach::possibleValues)
+                    .forEach(value -> trace.add(value, List.of(), List.of()));
             return false;
         }
-        List<Site> sources = valuesBehind(view.arguments().get(0), call -> call.is(VIEWS))
-                .filter(source -> !(source instanceof Call call && call.is(VIEWS)))
-                .toList();
-        boolean ofParameter = sources.stream()
-                .noneMatch(source -> source instanceof Call || source.instruction() instanceof FieldInsnNode);
-        return ofParameter || sources.stream().anyMatch(source -> source.opcode() == Opcodes.NEW);
-    }
-
-    private static boolean isView(String call) {
-        return WRAPS.matcher(call).lookingAt() || VIEWS.matcher(call).lookingAt();
-    }
-
-    /** An unmodifiable view is stored like a copy, which is right if nothing else has the original. No snapshot can hold another view. */
-    private Stream<Field> originalsOf(Call view, Field field, Site assignment) {
-        if (!view.is(WRAPS)) {
-            return valuesBehind(assignment.operand(0), call -> call.is(VIEWS)).flatMap(this::storedFieldAt);
+        if (site.instruction() instanceof VarInsnNode argument) {
+            List<Call> callers = trace.callsOf(step);
+            return callers.isEmpty()
+                    || callers.stream()
+                            .anyMatch(call ->
+                                    call.arguments().get(argument.var).insns.isEmpty())
+                    || (step.calls().isEmpty()
+                            && !reach.isOnlyCalledDirectly(site.code().sites().getFirst()));
         }
-        return valuesBehind(view.arguments().get(0), call -> call.is(VIEWS))
+        return site.opcode() != Opcodes.ACONST_NULL;
+    }
+
+    /** An unmodifiable view is stored like a copy, which is right if nothing else has the original. */
+    private Stream<Field> wrappedBy(Site assignment, Field field) {
+        return valuesBehind(assignment.operand(0), call -> false)
+                .filter(source -> source instanceof Call call && call.is(Views.UNMODIFIABLE))
+                .flatMap(view -> valuesBehind(((Call) view).arguments().get(0), call -> call.is(Views.OF_RECEIVER)))
                 .flatMap(wrapped -> holdersOf(wrapped, assignment.code()))
                 .filter(original -> !original.equals(field) && !isReplacedAfter(assignment, original));
     }
@@ -138,7 +197,7 @@ record ViewRule(Reach reach) {
         List<Site> sites = assignment.code().sites();
         return sites.subList(sites.indexOf(assignment), sites.size()).stream()
                 .filter(site -> Instructions.assigns(site.instruction(), original))
-                .anyMatch(site -> valuesBehind(assignment.operand(0), call -> isView(call.key()))
+                .anyMatch(site -> valuesBehind(assignment.operand(0), call -> Views.isCreatedBy(call.key()))
                         .noneMatch(wrapped -> site.operand(0).insns.contains(wrapped.instruction())));
     }
 }

@@ -1,0 +1,216 @@
+package io.raftify.replication.analysis;
+
+import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.Trace.Step;
+import io.raftify.replication.bytecode.ValueSources;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Follows what a field of the state holds back to the calls that create views, through methods, objects, collections and streams. */
+@NullMarked
+final class StoredViews {
+
+    /** A collector stands for what it collects, a function for its result, and an entry for its value. */
+    private static final Pattern YIELDS_LAST = Pattern.compile("java/util/\\S+ (collect|collectingAndThen|mapping|filtering"
+            + "|entry|orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
+
+    private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|mapToObj|mapping)\\(");
+    private static final Pattern COLLECTS_BY_KEY =
+            Pattern.compile("java/util/stream/Collectors (to\\w*Map|groupingBy\\w*|partitioningBy)\\(");
+    private static final Pattern INSERTS =
+            Pattern.compile("java/util/\\S+ (add|put|offer|push|set\\(|replace|merge|compute)");
+
+    private static final int MAX_NESTING = 3;
+    private static final int MAX_CALLS = 4;
+
+    /** @param path leads from an origin of the container to the place where the value is after the insertion */
+    private record Insertion(List<String> path, SourceValue value) {}
+
+    private final Reach reach;
+
+    /** By the field or the instruction that the container may come from. */
+    private final Supplier<MultiValueMap<Object, Insertion>> insertions = SingletonSupplier.of(this::findInsertions);
+
+    StoredViews(Reach reach) {
+        this.reach = reach;
+    }
+
+    /** The paths from a value of the type to the collections and maps in it. An entity's fields are checked on their own. */
+    static Stream<List<String>> pathsIn(ResolvableType type) {
+        return pathsIn(type, List.of()).distinct();
+    }
+
+    private static Stream<List<String>> pathsIn(ResolvableType type, List<String> path) {
+        Class<?> raw = type.toClass();
+        boolean fits = raw == Object.class || Iterable.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw);
+        Stream<ResolvableType> parts = type.isArray()
+                ? Stream.of(type.getComponentType())
+                : Stream.of(type.getGenerics()).filter(part -> raw.getName().startsWith("java."));
+        return Stream.concat(
+                fits ? Stream.of(path) : Stream.empty(),
+                parts.filter(part -> path.size() < MAX_NESTING)
+                        .flatMap(part -> pathsIn(part, Ownership.fromContainer(path))));
+    }
+
+    /** The steps whose site is a call that creates a view, which the field then holds at that path. */
+    List<Step> in(Field field, List<String> path, List<Site> assignments) {
+        Trace trace = new Trace(reach, new SourceValue(1));
+        for (Site assignment : assignments) {
+            List<Call> callers = reach.callers(assignment.code());
+            if (callers.isEmpty() || !assignment.code().name().equals("<init>")) {
+                trace.add(assignment.operand(0), path, List.of());
+            } else {
+                callers.stream()
+                        .filter(call -> !createsOnlyToRead(call))
+                        .forEach(call -> trace.add(assignment.operand(0), path, List.of(call)));
+            }
+        }
+        addInserted(trace, field, path);
+        List<Step> views = new ArrayList<>();
+        Ownership.walk(reach, trace, reach.state()::contains, step -> {
+            if (step.path().isEmpty() && step.site() instanceof Call call && Views.isCreatedBy(call.key())) {
+                views.add(step);
+                return false;
+            }
+            addOtherSources(trace, step);
+            return true;
+        });
+        return views;
+    }
+
+    /** Adds the sources that {@link Ownership} does not follow. */
+    private void addOtherSources(Trace trace, Step step) {
+        List<String> path = step.path();
+        addInserted(trace, keyOf(step.site()), path);
+        Field field = reach.field(step.site());
+        if (field != null) {
+            // Such as the field of a builder.
+            if (!Modifier.isFinal(field.getModifiers())
+                    && !reach.state().storedFields().containsKey(field)) {
+                reach.possibleValues(field).forEach(value -> trace.add(value, path, List.of()));
+            }
+        } else if (step.site().instruction() instanceof VarInsnNode argument && argument.var > 0) {
+            trace.callsOf(step).stream()
+                    .filter(call -> call.isLater() && call.name().equals("<init>"))
+                    .flatMap(StoredViews::streamsMappedBy)
+                    .forEach(stream -> trace.add(stream, Ownership.fromContainer(path), Trace.rest(step.calls())));
+        } else if (step.site() instanceof Call call) {
+            if (call.isLater()) {
+                trace.addResults(call, path, step.calls());
+                return;
+            }
+            if (call.is(YIELDS_LAST)) {
+                trace.add(call.arguments().getLast(), path, step.calls());
+            }
+            if (!path.isEmpty() && (call.is(MAPS) || call.is(COLLECTS_BY_KEY))) {
+                List<SourceValue> functions = call.is(MAPS) ? call.passed() : withoutKey(call.passed());
+                functions.forEach(function -> trace.add(function, Trace.rest(path), step.calls()));
+            }
+        }
+    }
+
+    private static Stream<SourceValue> streamsMappedBy(Call function) {
+        return function.code()
+                .calls()
+                .filter(call ->
+                        call.is(MAPS) && call.arguments().getLast().insns.contains(function.instruction()))
+                .map(Call::receiver);
+    }
+
+    private void addInserted(Trace trace, Object container, List<String> path) {
+        if (path.isEmpty()) {
+            return;
+        }
+        for (Insertion insertion : insertions.get().getOrDefault(container, List.of())) {
+            int length = insertion.path().size();
+            if (length <= path.size() && path.subList(0, length).equals(insertion.path())) {
+                trace.add(insertion.value(), path.subList(length, path.size()), List.of());
+            }
+        }
+    }
+
+    private MultiValueMap<Object, Insertion> findInsertions() {
+        MultiValueMap<Object, Insertion> found = new LinkedMultiValueMap<>();
+        List<String> element = Ownership.fromContainer(List.of());
+        reach.sites().forEach(site -> {
+            if (site.opcode() == Opcodes.AASTORE) {
+                note(site.operand(2), element, List.of(site.operand(0)), found);
+            } else if (site instanceof Call call && call.is(INSERTS) && !call.isStatic()) {
+                boolean all = call.name().equals("addAll") || call.name().equals("putAll");
+                note(call.receiver(), all ? List.of() : element, withoutKey(call.passed()), found);
+            }
+        });
+        return found;
+    }
+
+    /** @param place where the values are in the container afterwards */
+    private void note(
+            SourceValue container,
+            List<String> place,
+            List<SourceValue> values,
+            MultiValueMap<Object, Insertion> found) {
+        Ownership.walk(reach, new Trace(reach, container), reach.state()::contains, step -> {
+            List<String> path =
+                    Stream.concat(step.path().stream(), place.stream()).toList();
+            values.forEach(value -> found.add(keyOf(step.site()), new Insertion(path, value)));
+            return true;
+        });
+    }
+
+    /** The first of several arguments is a key or an index. */
+    private static List<SourceValue> withoutKey(List<SourceValue> passed) {
+        return passed.size() > 1 ? Trace.rest(passed) : passed;
+    }
+
+    private Object keyOf(Site site) {
+        Field field = reach.field(site);
+        return field != null ? field : site.instruction();
+    }
+
+    /** A class of the state can also serve as a local helper or as a command's result. */
+    private boolean createsOnlyToRead(Call constructor) {
+        SourceValue created = constructor.receiver();
+        return !constructor.isLater()
+                && reach.sources(created).allMatch(source -> source.opcode() == Opcodes.NEW)
+                && isOnlyRead(constructor.code(), created.insns::contains, MAX_CALLS);
+    }
+
+    private boolean isOnlyRead(Code method, Predicate<AbstractInsnNode> object, int calls) {
+        return calls > 0 && method.acceptsAllUses(object, (use, operand) -> onlyReads(use, operand, calls - 1));
+    }
+
+    private boolean onlyReads(Site use, int operand, int calls) {
+        if (use instanceof Call call) {
+            List<Code> targets = reach.targets(call);
+            return targets.isEmpty()
+                    ? operand == 0 && call.name().equals("<init>")
+                    : !call.isLater()
+                            && targets.stream()
+                                    .allMatch(target -> isOnlyRead(target, ValueSources.argument(operand), calls));
+        }
+        if (use.opcode() == Opcodes.ARETURN) {
+            List<Call> callers = reach.callers(use.code());
+            return callers.isEmpty()
+                    ? reach.state().isOfABean(use.code())
+                    : callers.stream()
+                            .allMatch(call ->
+                                    !call.isLater() && isOnlyRead(call.code(), call.instruction()::equals, calls));
+        }
+        return operand == 0 && (use.opcode() == Opcodes.GETFIELD || use.opcode() == Opcodes.PUTFIELD);
+    }
+}

@@ -1,0 +1,153 @@
+package io.raftify.replication;
+
+import static io.raftify.replication.CheckedApp.assertStarts;
+import static io.raftify.replication.ReplicationTestSupport.findings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** A view reaches the state through other methods, objects or collections. */
+@Tag("extended")
+@NullMarked
+class IndirectViewTests {
+
+    private final Path directory;
+
+    IndirectViewTests(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    /** Has one command for each body, so that one start checks them all. */
+    private ApplicationContextRunner club(String annotation, String... bodies) throws IOException {
+        String commands = IntStream.range(0, bodies.length)
+                .mapToObj(i -> """
+                        %s @ReplicatedCommand("%s") public Round %2$s(List<String> given) {
+                            TreeMap<String, Long> local = new TreeMap<>();
+                            given.forEach(name -> local.put(name, 1L));
+                            Round result = null;
+                            %s
+                            return result;
+                        }
+                        """.formatted(annotation, nameOf(i), bodies[i]))
+                .collect(Collectors.joining());
+        String source = """
+                public static class Team {
+                    Set<String> names;
+                    final Map<String, Set<String>> roles = new TreeMap<>();
+                    Team() {}
+                    Team(Set<String> names) { this.names = names; }
+                    void setNames(Set<String> names) { this.names = names; }
+                    Map<String, Set<String>> roles() { return roles; }
+                    int size() { return names.size(); }
+                }
+                public static class Builder {
+                    Set<String> names;
+                    static Builder create() { return new Builder(); }
+                    Builder names(Set<String> names) { this.names = names; return this; }
+                    Team build() { return new Team(names); }
+                }
+                public record Round(Set<String> names) {}
+                public record Copy(Set<String> names) { public Copy { names = new TreeSet<>(names); } }
+                public record Page(List<String> names) {}
+                public static class Club {
+                    static final List<String> DEFAULTS = List.of("a", "b");
+                    @ReplicatedState Team team = new Team();
+                    @ReplicatedState Set<String> names = new TreeSet<>();
+                    @ReplicatedState TreeSet<String> sorted = new TreeSet<>();
+                    @ReplicatedState List<String> top = DEFAULTS.subList(0, 1);
+                    @ReplicatedState Optional<Set<String>> chosen = Optional.empty();
+                    @ReplicatedState Map<String, Set<String>> groups = new TreeMap<>();
+                    @ReplicatedState final Map<String, Long> fees = new TreeMap<>();
+                    @ReplicatedState final List<Round> rounds = new ArrayList<>();
+                    @ReplicatedState final List<Copy> copies = new ArrayList<>();
+                    @ReplicatedState final List<Page> pages = new ArrayList<>();
+                    static <T> T same(T value) { return value; }
+                    %s
+                }
+                """.formatted(commands);
+        return new CheckedApp(directory, source.replace("Collectors.", "java.util.stream.Collectors.")).context("Club");
+    }
+
+    private static String nameOf(int command) {
+        return "open" + command + "Club";
+    }
+
+    private void assertEachIsRefused(String cause, String... bodies) throws IOException {
+        String findings = findings(club("", bodies));
+        assertThat(IntStream.range(0, bodies.length)
+                        .filter(i -> !findings.contains(nameOf(i)))
+                        .mapToObj(i -> bodies[i]))
+                .as("the commands without a finding")
+                .isEmpty();
+        assertThat(findings).contains(cause);
+    }
+
+    @Test
+    void aViewOfALocalCollectionFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "view of another collection",
+                "team = new Team(local.keySet());",
+                "team = new Team(local.navigableKeySet().headSet(\"m\"));",
+                "team.setNames(local.keySet());",
+                "team = Builder.create().names(local.keySet()).build();",
+                "rounds.add(new Round(local.keySet()));",
+                "pages.add(new Page(given.reversed()));",
+                "pages.add(new Page(Arrays.asList(\"a\", \"b\").subList(0, 1)));",
+                "rounds.add(new Round(Map.of(\"a\", 1).keySet()));",
+                "rounds.addAll(List.of(local).stream().map(Map::keySet).map(Round::new).toList());",
+                "names = new Round(local.keySet()).names();",
+                "sorted = (TreeSet<String>) new TreeSet<>(given).tailSet(\"m\");",
+                "names = given.stream().collect(Collectors.toMap(name -> name, name -> 1, (a, b) -> a, TreeMap::new)).keySet();",
+                "names = given.stream().collect(Collectors.collectingAndThen(Collectors.toMap(name -> name, name -> 1), Map::keySet));",
+                "groups = given.stream().collect(Collectors.toMap(name -> name, name -> local.headMap(name).keySet()));",
+                "groups = given.stream().collect(Collectors.groupingBy(name -> name, Collectors.collectingAndThen(Collectors.toCollection(TreeSet<String>::new), all -> all.tailSet(\"m\"))));",
+                "groups.put(\"all\", local.keySet());",
+                "groups.computeIfAbsent(\"all\", key -> local.keySet());",
+                "groups.putAll(Map.of(\"all\", local.keySet()));",
+                "team.roles().put(\"all\", local.keySet());",
+                "Map<String, Set<String>> all = new TreeMap<>(); given.forEach(name -> all.put(name, local.keySet())); groups = new TreeMap<>(all);",
+                "chosen = Optional.of(local.keySet());");
+    }
+
+    @Test
+    void aViewOfTheStateFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "view of a field of the state",
+                "team = new Team(fees.keySet());",
+                "groups.put(\"all\", fees.keySet());",
+                "rounds.add(new Round(Collections.unmodifiableSet(fees.keySet())));");
+    }
+
+    @Test
+    void aCopyOrAViewThatIsOnlyReadStarts() throws IOException {
+        assertStarts(club(
+                "",
+                "copies.add(new Copy(local.keySet())); team = new Team(new TreeSet<>(local.keySet()));",
+                "rounds.add(new Round(Collections.unmodifiableSet(local.keySet())));",
+                "rounds.add(new Round(Collections.unmodifiableSet(names))); names = new TreeSet<>();",
+                "fees.put(\"size\", (long) new Team(local.keySet()).size());",
+                "result = new Round(local.keySet());",
+                "names = new TreeSet<>(new Round(local.keySet()).names());",
+                "fees.put(\"size\", (long) same(local.keySet()).size()); names = same(new TreeSet<>(given));",
+                "pages.add(new Page(given.stream().toList().reversed())); pages.add(new Page(DEFAULTS.subList(0, 1)));",
+                "top = given.stream().collect(Collectors.toUnmodifiableList()).subList(0, 1);",
+                "names = local.keySet().stream().collect(Collectors.toCollection(TreeSet::new));",
+                "groups = given.stream().collect(Collectors.toMap(name -> name, name -> new TreeSet<>(local.keySet()), (a, b) -> a, TreeMap::new));",
+                "groups.put(\"all\", new TreeSet<>(local.keySet())); names.addAll(local.keySet()); fees.putAll(local.headMap(\"m\"));",
+                "Map<String, Set<String>> all = new TreeMap<>(); all.put(\"all\", local.keySet()); all.forEach((key, view) -> groups.put(key, new TreeSet<>(view))); names = new TreeSet<>(all.keySet());"));
+    }
+
+    @Test
+    void aReviewOfTheCommandSuppressesTheFinding() throws IOException {
+        String review = "@Deterministic(value = \"replaced before the command ends\", ignore = Kind.UNREPLICATED)";
+        assertStarts(club(review, "team = new Team(local.keySet());"));
+    }
+}
