@@ -52,6 +52,13 @@ final class CollectionSteps<E> {
         return values;
     }
 
+    /** By a fault of the JDK, the entry set of an unmodifiable map returns modifiable entries to a generator. No rollback covers those. */
+    private Object[] toGeneratedArray() {
+        return collection.getClass().getName().endsWith("$UnmodifiableEntrySet")
+                ? collection.toArray()
+                : collection.toArray(Object[]::new);
+    }
+
     private Choice choice() {
         Choice choice = new Choice(turn);
         boolean special = turn.oneIn(2) && new OrderedSteps<>(this).addTo(choice, collection);
@@ -78,7 +85,7 @@ final class CollectionSteps<E> {
                 .step("spliterator", this::split)
                 .step("toArray", () -> useOneOf(cast(collection.toArray())))
                 .step("toArray(array)", () -> useOneOf(cast(collection.toArray(new Object[0]))))
-                .step("toArray(generator)", () -> useOneOf(cast(collection.toArray(Object[]::new))));
+                .step("toArray(generator)", () -> useOneOf(cast(toGeneratedArray())));
         if (ordered) {
             choice.use(
                     "findFirst",

@@ -244,6 +244,19 @@ class World {
     @ReplicatedState
     Box<Map<String, Account>> nestedAccessOrder = new Box<>();
 
+    // Subclasses that override add or put.
+    @ReplicatedState
+    final List<Account> newestFirst = new OverridingCollections.NewestFirst<>();
+
+    @ReplicatedState
+    final Set<String> markingSet = new OverridingCollections.MarkingSet();
+
+    @ReplicatedState
+    final Map<String, String> markingMap = new OverridingCollections.MarkingMap();
+
+    @ReplicatedState
+    final Map<String, String> markingTree = new OverridingCollections.MarkingTree();
+
     // Keys that change.
     @ReplicatedState
     final Set<Badge> linkedBadges = new LinkedHashSet<>();

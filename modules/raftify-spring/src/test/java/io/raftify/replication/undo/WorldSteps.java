@@ -22,6 +22,7 @@ final class WorldSteps {
         addHolders(choice);
         addConverted(choice);
         addLibraries(choice);
+        addSubclasses(choice);
         addKeys(choice);
         return choice.step("keptKeys", new CollectionSteps<>(turn, Shapes.WORD, world.keptKeys, true)::take)
                 .step("keptValues", new CollectionSteps<>(turn, Account.SHAPE, world.keptValues, true)::take)
@@ -110,6 +111,13 @@ final class WorldSteps {
         if (!turn.needsSnapshots()) {
             choice.use("nestedAccessOrder", Shapes.NESTED_ACCESS_ORDER, () -> world.nestedAccessOrder);
         }
+    }
+
+    private void addSubclasses(Choice choice) {
+        choice.use("newestFirst", Shapes.ACCOUNT_LIST, () -> world.newestFirst)
+                .use("markingSet", Shapes.WORDS, () -> world.markingSet)
+                .use("markingMap", Shapes.WORDS_BY_WORD, () -> world.markingMap)
+                .use("markingTree", Shapes.WORDS_BY_WORD, () -> world.markingTree);
     }
 
     private void addKeys(Choice choice) {
