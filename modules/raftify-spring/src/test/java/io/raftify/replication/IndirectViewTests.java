@@ -128,21 +128,22 @@ class IndirectViewTests {
 
     @Test
     void aCopyOrAViewThatIsOnlyReadStarts() throws IOException {
-        assertStarts(club(
-                "",
-                "copies.add(new Copy(local.keySet())); team = new Team(new TreeSet<>(local.keySet()));",
-                "rounds.add(new Round(Collections.unmodifiableSet(local.keySet())));",
-                "rounds.add(new Round(Collections.unmodifiableSet(names))); names = new TreeSet<>();",
-                "fees.put(\"size\", (long) new Team(local.keySet()).size());",
-                "result = new Round(local.keySet());",
-                "names = new TreeSet<>(new Round(local.keySet()).names());",
-                "fees.put(\"size\", (long) same(local.keySet()).size()); names = same(new TreeSet<>(given));",
-                "pages.add(new Page(given.stream().toList().reversed())); pages.add(new Page(DEFAULTS.subList(0, 1)));",
-                "top = given.stream().collect(Collectors.toUnmodifiableList()).subList(0, 1);",
-                "names = local.keySet().stream().collect(Collectors.toCollection(TreeSet::new));",
-                "groups = given.stream().collect(Collectors.toMap(name -> name, name -> new TreeSet<>(local.keySet()), (a, b) -> a, TreeMap::new));",
-                "groups.put(\"all\", new TreeSet<>(local.keySet())); names.addAll(local.keySet()); fees.putAll(local.headMap(\"m\"));",
-                "Map<String, Set<String>> all = new TreeMap<>(); all.put(\"all\", local.keySet()); all.forEach((key, view) -> groups.put(key, new TreeSet<>(view))); names = new TreeSet<>(all.keySet());"));
+        assertStarts(
+                club(
+                        "",
+                        "copies.add(new Copy(local.keySet())); team = new Team(new TreeSet<>(local.keySet()));",
+                        "rounds.add(new Round(Collections.unmodifiableSet(local.keySet())));",
+                        "rounds.add(new Round(Collections.unmodifiableSet(names))); names = new TreeSet<>();",
+                        "fees.put(\"size\", (long) new Team(local.keySet()).size());",
+                        "result = new Round(local.keySet());",
+                        "names = new TreeSet<>(new Round(local.keySet()).names());",
+                        "fees.put(\"size\", (long) same(local.keySet()).size()); names = same(new TreeSet<>(given));",
+                        "pages.add(new Page(given.stream().toList().reversed())); pages.add(new Page(DEFAULTS.subList(0, 1)));",
+                        "top = given.stream().collect(Collectors.toUnmodifiableList()).subList(0, 1);",
+                        "names = local.keySet().stream().collect(Collectors.toCollection(TreeSet::new));",
+                        "groups = given.stream().collect(Collectors.toMap(name -> name, name -> new TreeSet<>(local.keySet()), (a, b) -> a, TreeMap::new));",
+                        "groups.put(\"all\", new TreeSet<>(local.keySet())); names.addAll(local.keySet()); fees.putAll(local.headMap(\"m\"));",
+                        "Map<String, Set<String>> all = new TreeMap<>(); all.put(\"all\", local.keySet()); all.forEach((key, view) -> groups.put(key, new TreeSet<>(view))); names = new TreeSet<>(all.keySet());"));
     }
 
     @Test

@@ -60,9 +60,7 @@ class LocalViewTests {
     @ValueSource(classes = {KeysOfArgument.class, Range.class})
     void viewOfAModifiableCollectionFailsTheStart(Class<?> bean) {
         checking(DeterminismCheck.STRICT, context(bean))
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasMessageContaining("view of another collection"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("view of another collection"));
     }
 
     @Test

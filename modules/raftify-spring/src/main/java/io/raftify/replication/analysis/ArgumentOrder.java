@@ -39,8 +39,8 @@ public final class ArgumentOrder {
      */
     public record Uses(boolean searched, Set<Field> addedTo) {}
 
-    private static final Pattern SAME_ORDER = Pattern.compile(
-            "java/util/(Objects requireNonNull\\(|\\S+ " + Views.OF_WHOLE + "\\(\\))");
+    private static final Pattern SAME_ORDER =
+            Pattern.compile("java/util/(Objects requireNonNull\\(|\\S+ " + Views.OF_WHOLE + "\\(\\))");
     private static final Set<String> SIZES = Set.of("size", "isEmpty");
     private static final Set<String> SEARCHES = Set.of("contains", "containsKey", "get", "getOrDefault");
     private static final Set<String> SEARCHES_IN_ARGUMENT = Set.of("containsAll", "removeAll", "retainAll");

@@ -33,8 +33,7 @@ final class CacheWrites {
             "(java/util|org/springframework/util|com/google/common/collect)/\\S*(Map|Multimap|Table|Hashtable) ";
     private static final Pattern CHANGES_MAP =
             Pattern.compile(MAP + "(put|add|set|remove|clear|compute|merge|replace)");
-    private static final Pattern VIEWS_MAP =
-            Pattern.compile(MAP + Views.OF_WHOLE + "\\(");
+    private static final Pattern VIEWS_MAP = Pattern.compile(MAP + Views.OF_WHOLE + "\\(");
     private static final Pattern EVICTS = Pattern.compile("java/util/\\S+ (remove|retain|clear)");
     private static final Pattern LEADS_TO_MAP = Pattern.compile("\\S+ (get|getOrDefault|computeIfAbsent|asMap)\\(");
     private static final Pattern SUM = Pattern.compile("java/lang/\\w+ (sum|addExact)|java/math/\\w+ add");

@@ -26,8 +26,8 @@ final class HashOrder {
     private static final Pattern COLLECTED = Pattern.compile("java/util/stream/Collectors (to\\w*Set"
             + "|to\\w*Map\\(([^;]+;){2,3}\\)|groupingBy\\w*\\(([^;]+;){1,2}\\))");
 
-    private static final Pattern OF_RECEIVER = Pattern.compile(
-            "java/util/(?!stream/)\\S+ (clone|descending|parallelStream|stream|" + Views.OF_WHOLE + ")"
+    private static final Pattern OF_RECEIVER =
+            Pattern.compile("java/util/(?!stream/)\\S+ (clone|descending|parallelStream|stream|" + Views.OF_WHOLE + ")"
                     + "|java/util/stream/\\w+ (?!sorted)\\S+\\)Ljava/util/stream/");
     private static final Pattern OF_LAST = Pattern.compile("java/util/(stream/\\w+ collect|\\S+ computeIfAbsent)");
 

@@ -30,8 +30,8 @@ final class Ownership {
     private static final String CONTAINER =
             "(java/util/\\S+|java/lang/Iterable|io/raftify/replication/StoredMap|kotlin/(collections|sequences)/\\S+) ";
     private static final Pattern SAME = Pattern.compile(
-            "java/util/Map\\$Entry get|java/util/Objects requireNonNull|" + CONTAINER
-                    + "(" + Views.OF_WHOLE + "|iterator|listIterator|withPrefix|(descending|head|tail|sub|navigable|unmodifiable|synchronized)\\w+)\\(");
+            "java/util/Map\\$Entry get|java/util/Objects requireNonNull|" + CONTAINER + "(" + Views.OF_WHOLE
+                    + "|iterator|listIterator|withPrefix|(descending|head|tail|sub|navigable|unmodifiable|synchronized)\\w+)\\(");
     private static final Pattern GETS_ELEMENT =
             Pattern.compile("org/springframework/\\S+ get(Object|Bean|If)|" + CONTAINER
                     + "(get|getOr\\w+|getFirst|getLast|getValue|next|previous|merge|remove|removeFirst|removeLast|(orElse|compute|peek|poll|element|first|last|single|floor|ceiling|higher|lower)\\w*)"

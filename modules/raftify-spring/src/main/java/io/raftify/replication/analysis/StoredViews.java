@@ -26,8 +26,9 @@ import org.springframework.util.function.SingletonSupplier;
 final class StoredViews {
 
     /** A collector stands for what it collects, a function for its result, and an entry for its value. */
-    private static final Pattern YIELDS_LAST = Pattern.compile("java/util/\\S+ (collect|collectingAndThen|mapping|filtering"
-            + "|entry|orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
+    private static final Pattern YIELDS_LAST =
+            Pattern.compile("java/util/\\S+ (collect|collectingAndThen|mapping|filtering"
+                    + "|entry|orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
 
     private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|mapToObj|mapping)\\(");
     private static final Pattern COLLECTS_BY_KEY =

@@ -27,9 +27,10 @@ record ViewRule(Reach reach) {
     private static final Deterministic.Kind KIND = Cause.STORED_VIEW.kind();
 
     /** A view of their result is stored like a copy. That does not hold for the views of {@code Map.of}. */
-    private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile("java/util/(List (of|copyOf)|stream/Stream toList"
-            + "|stream/Collectors toUnmodifiableList|Collections (nCopies|(empty|singleton)Map))\\("
-            + "|com/google/common/collect/Immutable");
+    private static final Pattern CREATES_UNMODIFIABLE =
+            Pattern.compile("java/util/(List (of|copyOf)|stream/Stream toList"
+                    + "|stream/Collectors toUnmodifiableList|Collections (nCopies|(empty|singleton)Map))\\("
+                    + "|com/google/common/collect/Immutable");
 
     private static final Pattern COLLECTS = Pattern.compile("java/util/stream/\\w+ collect(ingAndThen)?\\(");
 
@@ -53,7 +54,8 @@ record ViewRule(Reach reach) {
             for (List<String> path : paths) {
                 for (Step view : views.in(field, path, assignments)) {
                     // A getter that creates a view is correct. Its caller stores the view.
-                    Site site = view.calls().isEmpty() ? view.site() : view.calls().getLast();
+                    Site site =
+                            view.calls().isEmpty() ? view.site() : view.calls().getLast();
                     if (!isReviewed(site)) {
                         problemWith(view, field).ifPresent(problem -> found.add(finding(bean, site, problem)));
                     }
@@ -81,8 +83,8 @@ record ViewRule(Reach reach) {
         boolean createsViews = Stream.ofNullable(reach.files().find(Type.getInternalName(owner), owner))
                 .flatMap(file -> file.methods.stream())
                 .flatMap(Instructions::of)
-                .anyMatch(each ->
-                        each instanceof MethodInsnNode call && Views.isCreatedBy(call.owner + " " + call.name + call.desc));
+                .anyMatch(each -> each instanceof MethodInsnNode call
+                        && Views.isCreatedBy(call.owner + " " + call.name + call.desc));
         return Stream.concat(
                         createsViews ? reach.assignments(field).stream() : Stream.empty(), reach.writes(field).stream())
                 .distinct();

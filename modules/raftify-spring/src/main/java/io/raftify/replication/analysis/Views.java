@@ -11,8 +11,9 @@ final class Views {
     static final String OF_WHOLE = "(?:keySet|values|entrySet|reversed|sequenced\\w+)";
 
     /** The calls whose result shows its receiver, or a range of it. */
-    static final Pattern OF_RECEIVER = Pattern.compile("java/util/\\S+ (" + OF_WHOLE
-            + "|navigableKeySet|(sub|head|tail|descending)\\w+)\\(.*\\)Ljava/util/\\S*(Collection|List|Set|SetView|Deque|Map);");
+    static final Pattern OF_RECEIVER = Pattern.compile(
+            "java/util/\\S+ (" + OF_WHOLE
+                    + "|navigableKeySet|(sub|head|tail|descending)\\w+)\\(.*\\)Ljava/util/\\S*(Collection|List|Set|SetView|Deque|Map);");
 
     /** The calls that wrap their argument. A snapshot stores their result like a copy. */
     static final Pattern UNMODIFIABLE = Pattern.compile(
