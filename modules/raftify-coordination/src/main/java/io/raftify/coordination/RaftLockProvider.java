@@ -39,6 +39,8 @@ import org.springframework.beans.factory.BeanFactory;
  *
  * <p>The lock of a killed holder stays until {@code lockAtMostFor}, unless an operator releases it with {@code raftify
  * unlock}.
+ *
+ * <p>These locks never conflict with a lock of {@link RaftLocks} that has the same name.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
 

@@ -24,6 +24,9 @@ import java.util.Optional;
  * {@code new RetiredBean("raftifyLocks", "raftify.locks.")} and {@code new RetiredBean("raftifyValues",
  * "raftify.values.")}. They delete the module's data, so do not roll back. Before you add the module again, every
  * member must have written a snapshot without that data: run a command, then {@code raftify snapshot} on each.
+ *
+ * <p>In a client's {@code pom.xml}, list the client starter before this module. Otherwise Maven adds the Raft engine,
+ * which a client does not need.
  */
 public interface RaftLocks {
 

@@ -116,7 +116,13 @@ public @interface Deterministic {
         REFLECTION,
         /** A command uses floating-point functions whose result depends on the processor. */
         ARITHMETIC,
-        /** A command takes an entity that other entities refer to, and may replace it. */
+        /**
+         * A command takes an entity that other entities refer to, and may replace it.
+         *
+         * <p>A field such as {@code Book.author} is safe if it holds the stored author, and no command ever replaces
+         * that object by a copy. If all such fields are safe, mark each command of that repository that takes an
+         * {@code Author}.
+         */
         REFERENCES,
         /**
          * A command calls another one, and the outcome would not be what the inner one {@linkplain ReplicatedCommand#atomic() declares}.

@@ -34,6 +34,9 @@ public @interface LeaderEffect {
      *
      * <p>If the method notices the interrupt and returns normally, the effect is retried, because the method may have
      * abandoned its work. That leader then gives the task's retries ten times the timeout.
+     *
+     * <p>A method that stays blocked keeps its thread, and raises the warning {@code effectsStuck}. The leader does not
+     * retry that effect until the method ends.
      */
     String timeout() default "30s";
 
@@ -48,6 +51,8 @@ public @interface LeaderEffect {
     /**
      * Whether the effects run one at a time, in the order in which they became due: without a delay, the order of the {@code schedule}
      * calls in the log. An effect that fails holds back the later ones.
+     *
+     * <p>An effect joins the end of the queue when it is due, and again if its key is scheduled again.
      *
      * @since 0.1.0
      */
@@ -86,6 +91,9 @@ public @interface LeaderEffect {
 
     /**
      * Whether every missed run of a recurring task is made up for, oldest first. By default, only the latest is.
+     *
+     * <p>A failed run is retried until the next run replaces it. With this attribute, no run replaces it, and later
+     * runs start too.
      *
      * @since 0.1.0
      */

@@ -55,6 +55,9 @@ public @interface ReplicatedQuery {
      * as {@link #value()} demands when the query starts. Such a query must not read replicated state in the heap; if it can, the
      * application does not start. Called by a command or another query, it reads what its caller reads.
      *
+     * <p>It holds memory and disk space while it runs, so a member runs only 16 at once. It throws
+     * {@code ReadUnavailableException} when the disk is full, or when the member receives a snapshot from the leader.
+     *
      * @since 0.1.0
      */
     boolean snapshot() default false;

@@ -13,6 +13,9 @@ import java.time.InstantSource;
  * <p>A client takes the time that a member last reported, and adds the time that has passed since. That works while no member is reachable,
  * and never goes backward. The first call waits up to {@code raftify.client.timeout} for a report, and otherwise throws
  * {@code ReadUnavailableException}.
+ *
+ * <p>An entity can read the time from a static field, in which a bean's constructor stores this clock. Such a field
+ * serves one member per JVM, so it does not work in a test cluster. After a Spring test, reset it for plain unit tests.
  */
 public interface ClusterClock extends InstantSource {
 

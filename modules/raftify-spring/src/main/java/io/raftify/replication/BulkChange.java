@@ -51,7 +51,11 @@ public final class BulkChange<K> {
         }
     }
 
-    /** Makes further steps do nothing until a job is started. The changes so far remain. */
+    /**
+     * Makes further steps do nothing until a job is started. The changes so far remain.
+     *
+     * <p>To resume the job, call {@code start} with the same name, and schedule its next step.
+     */
     public void stop() {
         job.end(State.STOPPED);
     }

@@ -17,6 +17,9 @@ package io.raftify.replication;
  * <p>On a client, it also replaces an event that cannot be serialized, that exceeds 1 MiB, or whose class the client
  * lacks.
  *
+ * <p>The events of a diverged member can carry wrong values. This event follows when the member is repaired, unless it
+ * stops first.
+ *
  * @param index the local state includes at least the log entries up to this one
  */
 public record Resync(long index) {}

@@ -26,7 +26,11 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
         super(beanClass, ReplicatedBeanAssert.class);
     }
 
-    /** Adds other beans and configurations that the bean needs, among them other replicated beans. */
+    /**
+     * Adds other beans and configurations that the bean needs, among them other replicated beans.
+     *
+     * <p>If a task's handler is in another bean, add that bean, and stub classes for the systems that it calls.
+     */
     public ReplicatedBeanAssert<T> with(Class<?>... components) {
         this.components.addAll(List.of(components));
         return this;

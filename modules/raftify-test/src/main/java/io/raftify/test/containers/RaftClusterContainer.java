@@ -28,6 +28,9 @@ import org.testcontainers.utility.DockerImageName;
  * <p>The start and {@link #leader()} ask the members' gRPC service. If the image has no gRPC server, set
  * {@code RAFTIFY_SERVICE_ENABLED=false}. In that case, or if the service needs a login, give {@code waitingFor} a strategy.
  *
+ * <p>For locks, set {@code RAFTIFY_SERVICE_COORDINATION=true} with {@code withEnv}. For {@code spring-boot:test-run},
+ * return the cluster from a bean method that is marked {@code ServiceConnection}.
+ *
  * @since 0.1.0
  */
 public final class RaftClusterContainer extends GenericContainer<RaftClusterContainer> {
