@@ -22,6 +22,9 @@ import java.lang.annotation.Target;
  * Keep the annotation permanently, and leave its value unchanged if you rename again. For a field of the bean itself, use
  * {@link ReplicatedState#formerly()}.
  *
+ * <p>An upcaster also sees the original name. Remote clients can use either name of a renamed bean. The data of a
+ * {@code StreamedState} survives a rename of its bean, but cannot move to another bean.
+ *
  * <p>A value can gain or lose a wrapper, which is a class with one field, without this annotation. That field may hold
  * a number, a string, a time, an enum, a collection, an array or another wrapper, but not a map. Its value is converted
  * as in any change of type, and the constructor must not change it. To replace {@code Money(int cents)} by

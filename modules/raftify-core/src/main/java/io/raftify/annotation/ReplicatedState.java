@@ -48,6 +48,31 @@ import java.lang.annotation.Target;
  * constructors, and no {@code equals}.
  *
  * <p>A removed field needs no entry in {@code raftify.state.discard} if it had no initializer and is null everywhere.
+ * Nor does a Kotlin property whose default and values are all null.
+ *
+ * <p>A type may change if each stored value is serialized as the same data afterwards. These conversions also work:
+ *
+ * <ul>
+ *   <li>A number to another number type, if the number stays the same apart from trailing zeros. A field with
+ *       fractions, such as a {@code double}, never becomes a whole-number type.
+ *   <li>A number or a boolean to {@code String}.
+ *   <li>A {@code String} to {@code UUID}, {@code Locale} or a time type, if the text is exactly what
+ *       {@code toString()} prints for the new value.
+ *   <li>A text or a time to a time type, if only the notation changes, as from {@code 10:15} to {@code 10:15:00}.
+ *   <li>A list or an array to a set, if no two elements are equal. Their order may change.
+ *   <li>A value to a {@linkplain Formerly wrapper} or back, if the constructor does not change the value.
+ * </ul>
+ *
+ * <p>Some edits change the order of a stored map, a sorted map or set, an {@code EnumMap}, an {@code EnumSet} or a
+ * priority queue:
+ *
+ * <ul>
+ *   <li>Reordering the constants of an enum in its keys or indexes.
+ *   <li>Reordering the components of a stored map's key or index.
+ *   <li>Changing a key to another kind of type, such as a number or an enum to {@code String}.
+ * </ul>
+ *
+ * <p>Adding a constant or a component, or changing {@code int} to {@code long}, keeps the order.
  *
  * <p>The start fails if an edited constructor of a record would change a stored value. A constructor may still replace
  * null by a default, fill a new component, and change trailing zeros or the order of a set or map.
@@ -60,7 +85,8 @@ public @interface ReplicatedState {
     /**
      * Names that the field had before: a snapshot that has one of them, and not the field's own, gives it its value. They
      * stand in snapshots beside the field, so that a former build, on the way back, finds it under the name it knows.
-     * For a field that has moved here from another bean, write {@code bean.field}.
+     * For a field that has moved here from another bean, write {@code bean.field}. You can then delete a bean that
+     * has no fields and no commands left.
      */
     String[] formerly() default {};
 

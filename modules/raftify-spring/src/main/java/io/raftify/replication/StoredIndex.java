@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * {@code String}, which is null if that is empty. A write that leaves an index key unchanged does not write to that
  * index.
  *
+ * <p>A member builds the index again when you change its components or an enum in them, and when the map is rewritten.
+ * A build without the index deletes it.
+ *
  * @param <I> the record of the indexed components
  * @param <K> the map's keys
  * @param <V> the map's values

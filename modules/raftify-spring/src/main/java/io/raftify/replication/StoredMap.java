@@ -112,7 +112,7 @@ public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits Defau
     /**
      * Scans the map for entries that cannot be read, because a constructor of the key or value has come to reject what is stored. Reading
      * such an entry throws {@link IllegalStateException}. The methods {@code put} and {@code remove} replace it, and return
-     * null as its previous value.
+     * null as its previous value. {@code size()} and {@code containsKey} count such entries too.
      *
      * @return a lazy stream in key order; the map may change while it is consumed
      * @since 0.1.0
