@@ -26,7 +26,8 @@ members:
   # Leave a pod pending rather than put two members on one node, whose failure would stop the cluster or lose its data.
   requireSeparateNodes: true
   # How long the Services still route to a member that cannot serve. The default is four times the
-  # raftify.election.timeout in these values, and at least 4.
+  # raftify.election.timeout in these values, and at least 4. It must outlast an election. So set it yourself if that
+  # timeout comes from the image, a Secret or a ConfigMap, where the chart cannot see it.
   # unreadySeconds: 20
   # Kubernetes does not let these two change after the installation.
   storage: 30Gi
@@ -37,6 +38,7 @@ members:
   # volumeMounts, so that every change of them is deployed as another build. A revision in these values takes precedence.
   # So does one in the environment or a system property, but not one in the application's own application.properties.
   # The -X options in members.javaOptions do not count.
+  # This is off by default, because even a new log level then has the cost of a deployment.
   deriveRevision: false
   # A larger heap for the state, and a short DNS cache to find replaced pods.
   javaOptions: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Djava.security.properties=/etc/raftify/config/dns.security
@@ -56,10 +58,12 @@ grpc:
 
 # Stateless instances, autoscaled by CPU.
 clients:
+  # To add clients to a running cluster, first apply grpc.enabled on its own.
   enabled: false
   # Defaults to the members' image.
   image: ""
   # Call grpc.service instead of each member. Scaling the members then restarts no client, but most calls take one more hop.
+  # In a running cluster, first apply grpc.service on its own.
   useService: false
   minReplicas: 2
   maxReplicas: 10
@@ -75,7 +79,12 @@ clients:
     limits: {memory: 512Mi}
 
 # cert-manager: a certificate for each pod, from cert-manager's CSI driver.
-# secret: the Secrets <release>-peer-tls and, for the gRPC service, <release>-server-tls and <release>-client-tls.
+# secret: your own Secrets, each with tls.crt, tls.key and ca.crt. Only the gRPC service needs the last two.
+#   <release>-peer-tls is from the peers' CA, with the usages serverAuth and clientAuth. Its DNS names are the names of
+#     all members, such as <release>-0. Wildcards do not match.
+#   <release>-server-tls is from the CA for gRPC, with the usage serverAuth. Its DNS name is
+#     *.<release>-members.<namespace>.svc. With grpc.service, it also needs <release>-grpc.<namespace>.svc.
+#   <release>-client-tls is from the CA for gRPC, with the usage clientAuth. It needs no DNS name.
 # none: plaintext, for a closed test network.
 tls: cert-manager
 
@@ -100,7 +109,8 @@ backup:
     # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, unless the service account has a role.
     secret: ""
 
-# PodMonitors and alert rules for the Prometheus Operator.
+# PodMonitors and alert rules for the Prometheus Operator. The rules cover this release only.
+# The application must expose its prometheus endpoint.
 monitoring:
   enabled: false
   # The labels by which your Prometheus selects them.
@@ -131,6 +141,7 @@ volumes: []
 volumeMounts: []
 podAnnotations: {}
 # Further fields of the pod, such as imagePullSecrets, serviceAccountName, nodeSelector and tolerations.
+# By default, pods meet the restricted Pod Security Standard, and have a read-only root file system.
 # An affinity is added to the chart's rules. topologySpreadConstraints replace its preference for different nodes and zones.
 podSpec:
   automountServiceAccountToken: false

@@ -14,7 +14,8 @@ import org.springframework.util.unit.DataSize;
  *
  * @param enabled Whether to run a member. If not, replicated commands and queries are refused.
  * @param standalone Whether to run a durable single member, with defaults for node id, data directory and address. Default
- *     is true only for an unconfigured application in a Spring test or under DevTools.
+ *     is true only for an unconfigured application in a Spring test or under DevTools. DevTools does not count on a cloud
+ *     platform, or outside a Maven or Gradle project. With 'false', tests and DevTools get no member automatically.
  * @param nodeId Name of this member, one of the keys of 'raftify.cluster.peers'.
  * @param dataDir Directory for log and snapshots, one per member.
  */
@@ -41,8 +42,10 @@ record RaftifyProperties(
      * @param peers Address of every member as 'host:port', this one included, by node id; a node id with other characters
      *     than letters, digits, '-' and '.' is written in brackets, as in '[node_1]'.
      * @param join Whether a member with an empty data directory asks a running cluster to add it. It lists itself and any member.
+     *     It is ignored once the member has joined. It never overrides an operator: a demoted member stays a learner, and a
+     *     removed one returns only through 'raftify add' or with a new data directory.
      * @param noMajorityTimeout How long commands and queries wait while this member reaches no majority of the members,
-     *     instead of until their deadlines.
+     *     instead of until their deadlines. Calls wait longer in the member's first 10 seconds.
      */
     record Cluster(
             @DefaultValue("raftify") String name,
@@ -51,9 +54,10 @@ record RaftifyProperties(
             @DefaultValue("1s") Duration noMajorityTimeout) {}
 
     /**
-     * @param timeout Time without a leader after which a follower begins an election.
+     * @param timeout Time without a leader after which a follower begins an election; at most 10 minutes. A shorter one
+     *     gives a faster failover, but more needless elections.
      * @param heartbeatInterval How often an idle leader says that it is there. Default is a tenth of the election
-     *     timeout.
+     *     timeout. It may be from 10 milliseconds to half the election timeout.
      * @param stepAsideAfter How long a leader may stall before it steps aside, whatever the cause. The default and the minimum
      *     is 2.5 seconds, or 2.5 election timeouts if that is longer.
      */
@@ -64,11 +68,13 @@ record RaftifyProperties(
 
     /**
      * @param timeout Time by which the caller of a command learns its fate.
-     * @param maxPending Commands in flight beyond which new ones are refused as overload.
+     * @param maxPending Commands in flight beyond which new ones are refused as overload. On the leader, a command counts
+     *     until it has run, even after its timeout.
      * @param maxPendingBytes Bytes of commands in flight beyond which new ones are refused as overload.
      * @param maxSize Largest encoded command.
      * @param atomic Whether commands that do not state 'atomic' are rolled back below format level 5 too. Heap state that a
-     *     command may change is then copied before it runs. The value 'false' fails the start.
+     *     command may change is then copied before it runs. The value 'false' fails the start. So does 'true' if a command
+     *     states 'atomic = false'.
      * @param sendTransientFields Whether an argument that is sent as an object graph, such as one with an EnumSet, keeps the values
      *     of its transient fields. They are then stored in the log. Set it on members and clients.
      * @param takeTurns Whether the senders take turns under overload while this member leads. With 'false', commands keep the order
@@ -138,7 +144,7 @@ record RaftifyProperties(
      *     dependency raftify-rocksdb; or a store of the application's own. Default is the type that the data directory
      *     already holds, or else 'file'.
      * @param minFreeSpace What is to stay free on the disk of the data directory; with less, commands are refused. 0 for no
-     *     limit.
+     *     limit. Any other value must be at least four times 'raftify.proposal.max-size'.
      */
     record Storage(
             @Nullable String type,
@@ -148,7 +154,7 @@ record RaftifyProperties(
         /**
          * Settings of the LMDB store.
          *
-         * @param mapSize Initial size of the LMDB memory map. The map grows on demand.
+         * @param mapSize Initial size of the LMDB memory map, in whole MiB. The map grows on demand.
          */
         record Lmdb(@DefaultValue("256MB") DataSize mapSize) {}
     }
@@ -156,7 +162,7 @@ record RaftifyProperties(
     /**
      * @param allowInsecure Whether plain text may leave the loopback interface.
      * @param bindAddress Local address to listen on. Default is loopback while plain text stays there, else all.
-     * @param maxFrameSize Largest message between members.
+     * @param maxFrameSize Largest message between members; at least 'raftify.proposal.max-size' plus 1 MB.
      */
     record Transport(
             @DefaultValue Ssl ssl,
@@ -164,7 +170,11 @@ record RaftifyProperties(
             @Nullable String bindAddress,
             @DefaultValue("8MB") DataSize maxFrameSize) {
 
-        /** @param bundle Name of the SSL bundle for mutual TLS between members. */
+        /**
+         * @param bundle Name of the SSL bundle for mutual TLS between members. Without 'key.alias', a member takes the key whose
+         *     certificate has its node id. The bundle's 'options.enabled-protocols' and 'options.ciphers' apply, and so does the
+         *     JDK's 'jdk.tls.disabledAlgorithms'.
+         */
         record Ssl(@Nullable String bundle) {}
     }
 }

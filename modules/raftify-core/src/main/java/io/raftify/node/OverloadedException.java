@@ -9,6 +9,13 @@ import java.io.ObjectInputStream;
  * <p>The leader measures a backlog for a second before it refuses, so the first calls of a burst can time out instead. It goes by its
  * present speed, so a JVM that has just started can refuse calls that it would have answered in time.
  *
+ * <p>When calls would be late, the senders get equal shares of the capacity. Each member is a sender, and so are all
+ * clients together, all timers and all effects. With {@code raftify.proposal.take-turns=false}, the leader keeps the
+ * order of arrival instead, so one sender's batch can make all other calls late.
+ *
+ * <p>Timers, completions of effects and the commands of a {@link io.raftify.annotation.LibraryBean}, such as locks and
+ * buckets, are not refused as too late. They wait instead.
+ *
  * <p>Each member has one queue, and all clients share another. So one client's flood delays the other clients, and a batch delays the
  * other callers of its member. While a batch waits, calls with a timeout below a second fail on all members.
  */

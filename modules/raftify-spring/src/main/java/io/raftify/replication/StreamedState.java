@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The bytes go to the disk as they are written and come from there as they are read: a snapshot does not hold them in memory,
  * and there may be as many as the disk has room for. They are part of the persistent format, so begin them with a version
  * of your own. An atomic command that can change this state first calls {@link #snapshot}. If that command throws, the
- * bytes are written and restored, through a temporary file in the data directory if they exceed 1 MiB.
+ * bytes are written and restored, through a temporary file in the data directory if they exceed 1 MiB. So the data
+ * directory needs room for one more copy. Return a frequent refusal as a value, which needs no rollback.
  *
  * <pre>{@code
  * @Component
@@ -45,7 +46,8 @@ public interface StreamedState {
 
     /**
      * Replaces the whole state by what a snapshot wrote, on this member or another one. Called while neither commands nor
-     * queries run, after the digest over the bytes was found right.
+     * queries run, after the digest over the bytes was found right. It may read the bean's replicated fields, which are
+     * restored before it.
      *
      * @param in ends where the bean's own bytes end; need not be closed
      * @throws IOException if the bytes cannot be used. The member then stops with that reason, and answers no query: it

@@ -45,7 +45,7 @@ final class Certificates {
                 directory);
     }
 
-    /** Follows the table in docs/kubernetes.md. */
+    /** Follows the comment on {@code tls} in the chart's values.yaml. */
     void fromSecret(String secret, List<String> members, Path directory) throws Exception {
         switch (secret) {
             case "box-office-peer-tls" ->
