@@ -18,7 +18,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Downloads a backup. The file gets its name only when it is complete and synced. */
-@Command(name = "backup", description = "Saves the state of the cluster in a file, from which a new cluster can begin.")
+@Command(
+        name = "backup",
+        description = {
+            "Saves the state of the cluster in a file, from which a new cluster can begin.",
+            "The member first writes the backup to its java.io.tmpdir, which needs space for it.",
+            "For more than a few gigabytes, raise --timeout and the idle timeout of any proxy."
+        })
 final class Backup implements Runnable {
 
     @ParentCommand
@@ -27,7 +33,12 @@ final class Backup implements Runnable {
     @Parameters(paramLabel = "FILE", description = "A zip file that does not exist yet.")
     private @Nullable Path target;
 
-    @Option(names = "--stale", description = "Saves what this member has applied, without needing a quorum.")
+    @Option(
+            names = "--stale",
+            description = {
+                "Saves what this member has applied, without needing a quorum.",
+                "A member can refuse that in the middle of a deployment. 'raftify recover' works even then."
+            })
     private boolean stale;
 
     @Override

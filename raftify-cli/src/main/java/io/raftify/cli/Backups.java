@@ -15,7 +15,10 @@ final class Backups extends Subcommand {
 
     @Option(
             names = "--now",
-            description = "Has the leader write a backup now, waits until it is verified, and prints its name.")
+            description = {
+                "Has the leader write a backup now, waits until it is verified, and prints its name.",
+                "That backup counts toward raftify.backup.keep too."
+            })
     private boolean now;
 
     @Override

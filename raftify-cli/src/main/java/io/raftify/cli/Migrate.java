@@ -28,7 +28,14 @@ import tools.jackson.databind.json.JsonMapper;
         name = "migrate",
         description = {
             "Converts a stopped member's data directory from preview 1, or to another store type.",
-            "OLD is never modified. An interrupted run can be repeated."
+            "OLD is never modified. An interrupted run can be repeated.",
+            "Run it as the member's user, on a machine with the same byte order. NEW needs about as much space as OLD."
+        },
+        footer = {
+            "",
+            "A custom StateMachine gets the commands of preview 1 with the time 0, and without a calling member.",
+            "If its snapshot covers all of them, the member starts even without raftify.format.max-level=4.",
+            "Its next command then raises the level. Level 4 changes nothing for such a state machine."
         })
 final class Migrate implements Runnable {
 

@@ -45,7 +45,7 @@ import tools.jackson.databind.JsonNode;
             "1:Refused, and nothing was done; or something is damaged.",
             "2:The command line is wrong.",
             "3:Not all of it is done yet; the same again goes on.",
-            "4:No answer, or no permission."
+            "4:No answer, no permission, a server error or an unreadable path."
         })
 public final class Raftify {
 

@@ -101,7 +101,11 @@ final class RecoveryCommands {
 
     @Command(
             name = "repair",
-            description = "Replaces the damaged or diverged data of the member that is asked with that of the others.")
+            description = {
+                "Replaces the damaged or diverged data of the member that is asked with that of the others.",
+                "An intact member is left as it is. All others must be running.",
+                "The healthy ones must be a majority that includes the leader and agrees on the state."
+            })
     static final class Repair extends Subcommand {
 
         @Override
@@ -122,7 +126,10 @@ final class RecoveryCommands {
             name = "trust",
             description = {
                 "Makes the state of the member that is asked count, and repairs the diverged members from it.",
-                "A last resort, which can change answers. First try the remedy that 'raftify status' names."
+                "A last resort, which can change answers. First try the remedy that 'raftify status' names.",
+                "A member that had stopped as diverged first copies its last snapshot and its log to repair/.",
+                "It needs the disk space for that. The copy lacks later changes that were made outside commands.",
+                "Members with the memory store cannot take part."
             })
     static final class Trust extends Subcommand {
 

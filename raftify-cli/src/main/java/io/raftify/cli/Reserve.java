@@ -14,7 +14,13 @@ import tools.jackson.databind.JsonNode;
 /** The {@code reserve} subcommand. */
 @Command(
         name = "reserve",
-        description = "Lets commands that delete data run although the disks are full, in the whole cluster.")
+        description = {
+            "Lets commands that delete data run although the disks are full, in the whole cluster.",
+            "Expired idempotency keys, rate-limit buckets, metadata and finished effects are deleted meanwhile too.",
+            "To allow only that, name no command.",
+            "'raftify keys' can then shorten the retention of keys.",
+            "'raftify timers cancel' can then delete dead letters."
+        })
 @NullMarked
 final class Reserve extends Subcommand {
 

@@ -12,7 +12,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code restore} subcommand. */
 @Command(
         name = "restore",
-        description = "Verifies a backup and unpacks it as the data directory of one stopped member.")
+        description = {
+            "Verifies a backup and unpacks it as the data directory of one stopped member.",
+            "Running unzip into an empty directory works too."
+        })
 final class Restore extends Subcommand {
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Written by 'raftify backup'.")
