@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  *
  * <p>The order within a set or a map does not matter for a retry, unless the argument is sent as an object graph, as one with a cycle is.
  *
- * <p>A retry still matches on a build in which an argument has gained a field that is null or an empty {@code Optional}. The very first command of a
- * new cluster is an exception: if its arguments already had a null field, such a retry is rejected.
+ * <p>A retry still matches on a build in which an argument has gained a field that is null or an empty {@code Optional}.
+ * The very first command of a new cluster is an exception: if its arguments already had a null field, such a retry is rejected.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,12 +20,7 @@ import java.lang.annotation.Target;
  *
  * <p>Identity is preserved: a mutable object that is in two fields, or twice in one, is restored as one object.
  *
- * <p>A snapshot outlives the version of the application that wrote it. A field that it does not have gets the value it
- * had when the application started; data of a field that no longer exists parks the member until the rename is
- * declared with {@link #formerly()}, or the removal with {@code raftify.state.discard}. A field of
- * another type reads what can be read as the new type without loss, such as an {@code int} as a {@code long}; else the
- * member stops and says so. Within a class that has a no-argument constructor, a field that is not in the snapshot gets
- * its initial value. Within a Java record or any other Java class, such a field is null or zero.
+ * <h2>Comparators and constants</h2>
  *
  * <p>A nested collection keeps its comparator if that is the natural order, {@code String.CASE_INSENSITIVE_ORDER}, or
  * the reverse of either. It also keeps a comparator in a {@code static final} field of a class that is used in the
@@ -46,6 +41,15 @@ import java.lang.annotation.Target;
  * comparator, mark it {@link Formerly}. If you edit a constant from {@code new Fee(1)} to {@code new Fee(2)}, stored
  * objects keep the fee of 1. They get the fee of 2 only if {@code Fee} is like an enum: it has only private
  * constructors, and no {@code equals}.
+ *
+ * <h2>Changes between builds</h2>
+ *
+ * <p>A snapshot outlives the version of the application that wrote it. A field that it does not have gets the value it
+ * had when the application started; data of a field that no longer exists parks the member until the rename is
+ * declared with {@link #formerly()}, or the removal with {@code raftify.state.discard}. A field of
+ * another type reads what can be read as the new type without loss, such as an {@code int} as a {@code long}; else the
+ * member stops and says so. Within a class that has a no-argument constructor, a field that is not in the snapshot gets
+ * its initial value. Within a Java record or any other Java class, such a field is null or zero.
  *
  * <p>A removed field needs no entry in {@code raftify.state.discard} if it had no initializer and is null everywhere.
  * Nor does a Kotlin property whose default and values are all null.

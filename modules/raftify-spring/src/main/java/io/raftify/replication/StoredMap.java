@@ -41,6 +41,11 @@ import java.util.stream.Stream;
  * MiB. It pays only for the fixed 256 bytes of each write, and for the first part of each value: the size of the widest
  * record, plus 256 bytes.
  *
+ * <p>So a command may write 300,000 tiny records with heaps of 256 MiB, and the maximum of 1,000,000 with 768 MiB.
+ * Allow more heap if values have 500 KB or more, because the G1 collector can need twice their size. A command beyond
+ * the limit is rolled back. With {@code atomic = false}, that holds only if it uses nothing but stored maps and
+ * immutable values, and if raftify can follow its code.
+ *
  * <p>As keys, times sort as their {@code compareTo} does. A {@code ZonedDateTime} with a region, such as {@code Europe/Berlin}, sorts
  * slightly differently, because members may have different time zone data. Such keys sort by their instant first. Among keys of the same
  * instant, those with a fixed offset come first. The others follow in the order of their regions' IDs.
@@ -59,11 +64,6 @@ import java.util.stream.Stream;
  * <p>With the Immutables library, declare the generated class and set {@code jdkOnly = true} in its style, because
  * Guava's collections are not supported. A type with two or more default or derived attributes gets a transient helper
  * field, so the start refuses it in a stored map or a heap field. Keep such values in a record.
- *
- * <p>So a command may write 300,000 tiny records with heaps of 256 MiB, and the maximum of 1,000,000 with 768 MiB.
- * Allow more heap if values have 500 KB or more, because the G1 collector can need twice their size. A command beyond
- * the limit is rolled back. With {@code atomic = false}, that holds only if it uses nothing but stored maps and
- * immutable values, and if raftify can follow its code.
  */
 public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits DefaultStoredMap {
 
