@@ -179,4 +179,15 @@ class RepeatFindingsTests {
                 bank("", "@Daily @LeaderOnly @ReplicatedCommand(\"add\") public long add() { return ++total; }"),
                 "return void");
     }
+
+    @Test
+    void theKeyThatAnotherCommandPassesToTheSameHelperDoesNotCount() throws IOException {
+        String members = """
+                @ReplicatedCommand("keyed") public void keyed(@IdempotencyKey String key) { chargeWith(key); List.of(key).forEach(this::chargeWith); }
+                @ReplicatedCommand("pay") public void pay(String key) { chargeWith(%s); }
+                """;
+
+        assertStarts(bank("", members.formatted("null")));
+        assertRefused(bank("", members.formatted("key")), "Bank.pay(String) calls Cards.charge(long, String)");
+    }
 }

@@ -17,8 +17,8 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds a method that calls a command inside a writing transaction, or retries it without a key. It follows only the code that certainly
- * runs inside that method. For a transaction, the check of each call at run time covers the rest, such as a callback.
+ * Finds a method that calls a command inside a writing transaction, or retries it without a key. For a transaction, it follows only the
+ * code that certainly runs inside that method, because the check of each call at run time covers the rest. A retry has no such check.
  */
 @NullMarked
 final class CallerRule {
@@ -39,20 +39,22 @@ final class CallerRule {
 
     /** @param ownForm the interface of beans that serialize themselves */
     List<Finding> check(Class<?> ownForm) {
-        List<Signature> writing = entriesOf(transactional.stream()
+        List<BeanMethod> writing = outsideCommands(transactional.stream()
                 .filter(TransactionalMethod::writes)
                 .map(each -> new BeanMethod(each.bean(), each.method())));
-        List<Signature> retried =
-                entriesOf(proxiedMethods().filter(method -> new Retries(method, application).includeUnknownOutcome()));
-        List<Signature> entries =
-                Stream.concat(writing.stream(), retried.stream()).distinct().toList();
+        List<BeanMethod> retried =
+                outsideCommands(proxiedMethods().filter(method -> new Retries(method, application).isDeclared()));
+        List<Signature> entries = Stream.concat(writing.stream(), retried.stream())
+                .map(BeanMethod::entry)
+                .distinct()
+                .toList();
         if (entries.isEmpty()) {
             return found;
         }
         Reach reach = follow(entries, ownForm);
         CommandCalls calls = new CommandCalls(reach);
-        writing.forEach(entry -> checkTransaction(entry, calls, reach));
-        retried.forEach(entry -> checkRetries(entry, calls));
+        writing.forEach(method -> checkTransaction(method.entry(), calls, reach));
+        retried.forEach(method -> checkRetries(method, calls, reach));
         return found;
     }
 
@@ -68,11 +70,10 @@ final class CallerRule {
     }
 
     /** The advice of a command is its own, and that of its helper is skipped inside it. */
-    private List<Signature> entriesOf(Stream<BeanMethod> methods) {
+    private List<BeanMethod> outsideCommands(Stream<BeanMethod> methods) {
         return methods.filter(each ->
                         commands.applicationCode().contains(each.method().getDeclaringClass()))
                 .filter(each -> commands.files().code(each.method()).noneMatch(commands::runs))
-                .map(BeanMethod::entry)
                 .toList();
     }
 
@@ -105,12 +106,13 @@ final class CallerRule {
                 .anyMatch(each -> !each.writes() && each.method().equals(called.method()));
     }
 
-    private void checkRetries(Signature entry, CommandCalls calls) {
-        Predicate<Step> leavesAttempt = step -> step.from() != null && CommandCalls.mayRunElsewhere(step);
-        RuntimeException unknown = application.unknownOutcome();
-        for (CommandCall call : calls.from(entry, Cause.RETRIED_CALL.kind(), leavesAttempt)) {
-            if (calls.lacksStableKey(call) && call.caught().stream().noneMatch(type -> type.isInstance(unknown))) {
-                add(Cause.RETRIED_CALL, calls, call, entry);
+    private void checkRetries(BeanMethod method, CommandCalls calls, Reach reach) {
+        Retries retries = new Retries(method, application);
+        UnknownOutcomes outcomes = new UnknownOutcomes(reach);
+        VaryingKeys keys = new VaryingKeys(reach);
+        for (CommandCall call : calls.from(method.entry(), Cause.RETRIED_CALL.kind(), new HandOffs(reach)::isAt)) {
+            if ((calls.lacksKey(call) || keys.differsBetweenAttempts(call)) && outcomes.areRetried(call, retries)) {
+                add(Cause.RETRIED_CALL, calls, call, method.entry());
             }
         }
     }

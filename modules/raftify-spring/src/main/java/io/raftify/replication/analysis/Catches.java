@@ -140,7 +140,8 @@ final class Catches {
                 && FUTURE_TYPES.contains(Type.getReturnType(call.descriptor()).getClassName());
     }
 
-    private Stream<Call> callsThatRun(Site site) {
+    /** The call itself, or the calls that take the callback which the instruction yields, the outermost first. */
+    Stream<Call> callsThatRun(Site site) {
         if (site instanceof Call call && !call.isLater()) {
             return Stream.of(call);
         }
@@ -295,7 +296,7 @@ final class Catches {
         return isReturn(instruction) ? Stream.empty() : Stream.ofNullable(instruction.getNext());
     }
 
-    private boolean alwaysThrows(Call call) {
+    boolean alwaysThrows(Call call) {
         List<Code> targets = reach.targets(call);
         return !call.isLater()
                 && !targets.isEmpty()

@@ -11,11 +11,13 @@ import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.CommandPaths.Step;
 import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Walk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,23 @@ final class CommandCalls {
      * @param call the instruction in the source code that calls the command
      * @param caught the exceptions that the catches on that way take
      */
-    record CommandCall(Call call, Command command, Set<Class<?>> caught) {}
+    record CommandCall(Call call, Command command, Set<Class<?>> caught, Search search) {
 
-    private static final Pattern VARIES = Pattern.compile(
-            "java/util/UUID randomUUID|java/lang/System (currentTimeMillis|nanoTime)|java/time/\\w+ now");
+        /** The argument for the idempotency key; null if the command has none. */
+        @Nullable SourceValue key() {
+            Integer position = command.key();
+            // Kotlin's method for default arguments is static, but also takes the receiver first.
+            return position == null ? null : call.arguments().get(position + 1);
+        }
+    }
+
+    /**
+     * The code of the method in which a search began. Other entry points share its helpers, and what they pass does not count.
+     *
+     * @param steps those that the search has followed on its way to commands
+     * @param runs whether that method can run an instruction at all
+     */
+    record Search(List<Step> steps, Predicate<Site> runs) {}
 
     private final Reach reach;
     private final MultiValueMap<Node, Command> byBody = new LinkedMultiValueMap<>();
@@ -61,18 +76,26 @@ final class CommandCalls {
         if (Reviews.cover(entry.owner(), kind)) {
             return List.of();
         }
-        Predicate<Step> isSkipped = isEnd.or(step -> isReviewed(step, kind));
+        Predicate<Step> isSkipped = isEnd.or(step -> isReviewed(step, kind, reach));
+        Set<Step> steps =
+                paths.allFrom(entry, isSkipped.or(each -> !commandsAt(each).isEmpty()));
+        Search search = new Search(steps.stream().filter(isSkipped.negate()).toList(), runBy(entry, reach));
         List<CommandCall> found = new ArrayList<>();
-        for (Step step :
-                paths.allFrom(entry, isSkipped.or(each -> !commandsAt(each).isEmpty()))) {
-            if (step.from() instanceof Call call && !isSkipped.test(step)) {
-                commandsAt(step).forEach(command -> found.add(new CommandCall(call, command, step.caught())));
+        for (Step step : search.steps()) {
+            if (step.from() instanceof Call call) {
+                commandsAt(step).forEach(command -> found.add(new CommandCall(call, command, step.caught(), search)));
             }
         }
         return List.copyOf(found);
     }
 
-    private boolean isReviewed(Step step, Deterministic.Kind kind) {
+    /** Whether that entry point can run an instruction. */
+    static Predicate<Site> runBy(Signature entry, Reach reach) {
+        Function<Site, Optional<Signature>> entries = reach.entriesTo(entry::equals, none -> false);
+        return site -> entries.apply(site).isPresent();
+    }
+
+    static boolean isReviewed(Step step, Deterministic.Kind kind, Reach reach) {
         Node method = step.node() instanceof CallGraph.Callback callback ? callback.creator() : step.node();
         return method instanceof Body body && reach.isReviewed(reach.code(body), kind);
     }
@@ -88,18 +111,15 @@ final class CommandCalls {
 
     /** Whether the command has no idempotency key, or the call can only pass {@code null} for it. */
     boolean lacksKey(CommandCall found) {
-        SourceValue key = keyOf(found);
+        SourceValue key = found.key();
         if (key == null) {
             return true;
         }
-        List<Site> origins = new Trace(reach, key).origins(none -> false);
+        Predicate<Site> runs = found.search().runs();
+        List<Site> origins =
+                Walk.stream(reach.sources(key), each -> passedFor(each, runs)).toList();
         return !origins.isEmpty()
-                && origins.stream().allMatch(origin -> origin.opcode() == Opcodes.ACONST_NULL || isPassedOn(origin));
-    }
-
-    /** Whether two calls with the same input count as two commands. */
-    boolean lacksStableKey(CommandCall found) {
-        return lacksKey(found) || hasVaryingKey(found);
+                && origins.stream().allMatch(each -> each.opcode() == Opcodes.ACONST_NULL || isPassedOn(each, runs));
     }
 
     /** Whether the step may run later or on another thread, as an object's method, a lambda or an {@code @Async} method may. */
@@ -124,27 +144,22 @@ final class CommandCalls {
                 .map(method -> new BeanMethod(bean, method));
     }
 
-    /** A trace continues from an argument to the callers, unless the value can also come from outside. */
-    private boolean isPassedOn(Site origin) {
+    /** The sources of an argument in the callers that run. */
+    private Stream<Site> passedFor(Site origin, Predicate<Site> runs) {
+        if (!(origin.instruction() instanceof VarInsnNode argument)) {
+            return Stream.empty();
+        }
+        return reach.callers(origin.code()).stream()
+                .filter(runs)
+                .flatMap(call -> reach.sources(call.arguments().get(argument.var)));
+    }
+
+    /** Whether the origin is an argument that only those callers pass. */
+    private boolean isPassedOn(Site origin, Predicate<Site> runs) {
         Code method = origin.code();
         return origin.instruction() instanceof VarInsnNode
                 && reach.isOnlyCalledDirectly(method.sites().get(0))
-                && reach.callers(method).stream().noneMatch(Call::isLater);
-    }
-
-    /** Whether the key is made from a random id or from the time, so that it is another one in each call. */
-    private boolean hasVaryingKey(CommandCall found) {
-        SourceValue key = keyOf(found);
-        return key != null
-                && new Trace(reach, key)
-                        .originsBy(Call::arguments).stream()
-                                .anyMatch(origin -> origin instanceof Call call && call.is(VARIES));
-    }
-
-    private static @Nullable SourceValue keyOf(CommandCall found) {
-        Integer position = found.command().key();
-        // Kotlin's method for default arguments is static, but also takes the receiver first.
-        return position == null ? null : found.call().arguments().get(position + 1);
+                && reach.callers(method).stream().filter(runs).noneMatch(Call::isLater);
     }
 
     /** The place of the call, for a finding that names the method in which the search began. */

@@ -48,7 +48,7 @@ final class ListenerRule {
             Reach reach = source.reachOf(
                     listeners.keySet().stream().map(BeanMethod::entry).toList());
             CommandCalls calls = new CommandCalls(reach);
-            listeners.keySet().forEach(listener -> checkCommands(listener, calls));
+            listeners.keySet().forEach(listener -> checkCommands(listener, calls, reach));
             if (!Listener.handleResync(all, commands.application(), commands.files())) {
                 checkCaches(listeners, reach);
             }
@@ -66,13 +66,13 @@ final class ListenerRule {
     }
 
     /** The listener's own thread may send no command. Another thread may, if only one member does so, or all use the same key. */
-    private void checkCommands(BeanMethod listener, CommandCalls calls) {
+    private void checkCommands(BeanMethod listener, CommandCalls calls, Reach reach) {
         Cause cause = Cause.COMMAND_IN_LISTENER;
         Stream<CommandCall> rejected =
                 calls.from(listener.entry(), cause.kind(), CommandCalls::mayRunElsewhere).stream();
         Stream<CommandCall> repeated =
                 calls.from(listener.entry(), cause.kind(), ListenerRule::runsOnOneMember).stream()
-                        .filter(calls::lacksStableKey);
+                        .filter(call -> calls.lacksKey(call) || new VaryingKeys(reach).differsBetweenMembers(call));
         Stream.concat(rejected, repeated)
                 .forEach(call -> found.add(new Finding(
                         calls.placeOf(call, listener.entry()),

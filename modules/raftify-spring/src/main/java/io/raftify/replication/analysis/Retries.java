@@ -15,27 +15,38 @@ record Retries(BeanMethod method, Application application) {
 
     private static final String SPRING_RETRY = "org.springframework.retry.annotation.Retryable";
 
-    /** Whether a call whose outcome is unknown can be repeated. */
-    boolean includeUnknownOutcome() {
-        MergedAnnotation<?> framework = method.annotationOrThatOfClass(Retryable.class.getName());
-        MergedAnnotation<?> library = method.annotationOrThatOfClass(SPRING_RETRY);
-        return (framework.isPresent() && frameworkRetries(framework))
-                || (library.isPresent() && libraryRetries(library));
+    boolean isDeclared() {
+        return method.annotationOrThatOfClass(Retryable.class.getName()).isPresent()
+                || method.annotationOrThatOfClass(SPRING_RETRY).isPresent();
     }
 
-    private boolean frameworkRetries(MergedAnnotation<?> retryable) {
+    /** Whether a call whose outcome is unknown can be repeated. */
+    boolean includeUnknownOutcome() {
+        return include(List.of(application.unknownOutcome().getClass()));
+    }
+
+    /** @param failure the classes of the exception that reports an unknown outcome, and of its causes. Both annotations match causes */
+    boolean include(List<Class<?>> failure) {
+        MergedAnnotation<?> framework = method.annotationOrThatOfClass(Retryable.class.getName());
+        MergedAnnotation<?> library = method.annotationOrThatOfClass(SPRING_RETRY);
+        return (framework.isPresent() && frameworkRetries(framework, failure))
+                || (library.isPresent() && libraryRetries(library, failure));
+    }
+
+    private boolean frameworkRetries(MergedAnnotation<?> retryable, List<Class<?>> failure) {
         boolean never = retryable.getLong("maxRetries") == 0
                 && retryable.getString("maxRetriesString").isEmpty();
         return !never
-                && isSelected(classesIn(retryable, "includes"), classesIn(retryable, "excludes"))
+                && isSelected(failure, classesIn(retryable, "includes"), classesIn(retryable, "excludes"))
                 && accepts(retryable.getClass("predicate"));
     }
 
-    private boolean libraryRetries(MergedAnnotation<?> retryable) {
+    private boolean libraryRetries(MergedAnnotation<?> retryable, List<Class<?>> failure) {
         boolean never = retryable.getInt("maxAttempts") == 1
                 && retryable.getString("maxAttemptsExpression").isEmpty();
         return !never
                 && isSelected(
+                        failure,
                         classesIn(retryable, "value", "retryFor", "include"),
                         classesIn(retryable, "noRetryFor", "exclude"));
     }
@@ -47,8 +58,8 @@ record Retries(BeanMethod method, Application application) {
                 .toList();
     }
 
-    private boolean isSelected(List<Class<?>> included, List<Class<?>> excluded) {
-        Predicate<Class<?>> covers = type -> type.isInstance(application.unknownOutcome());
+    private static boolean isSelected(List<Class<?>> failure, List<Class<?>> included, List<Class<?>> excluded) {
+        Predicate<Class<?>> covers = type -> failure.stream().anyMatch(type::isAssignableFrom);
         return (included.isEmpty() || included.stream().anyMatch(covers))
                 && excluded.stream().noneMatch(covers);
     }
