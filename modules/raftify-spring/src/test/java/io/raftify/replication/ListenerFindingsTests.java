@@ -177,4 +177,123 @@ class ListenerFindingsTests {
         assertRefused(shop(publish, listener.formatted("")), "stays stale");
         assertStarts(shop(publish, listener.formatted(resync)));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shop.keyed(event.id() + Math.random());",
+                "shop.keyed(\"k\" + sequence.incrementAndGet());",
+                "shop.keyed(instance + event.id());"
+            })
+    void aKeyThatDiffersBetweenMembersFailsTheStart(String code) throws IOException {
+        String members = """
+                final AtomicLong sequence = new AtomicLong();
+                final String instance = UUID.randomUUID().toString();
+                @Async @EventListener void on(Sold event) { %s }
+                """;
+
+        assertRefused(listeners(members.formatted(code)), "once for each member", "[REPEAT]");
+    }
+
+    private ApplicationContextRunner points(String command) throws IOException {
+        return shop("context.publish(new Sold(id));", """
+                public static class Listeners { @ReplicatedState long points; @Autowired Shop shop; %s }
+                """.formatted(command));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Async @EventListener @ReplicatedCommand(\"on\") public void on(Sold event) { points++; }",
+                "@EventListener @ReplicatedCommand(\"on\") public void on(Sold event) { points++; }",
+                "@EventListener @ReplicatedCommand(\"on\") public void on(@IdempotencyKey Sold event) { points++; }"
+            })
+    void aListenerThatIsACommandFailsTheStart(String command) throws IOException {
+        assertRefused(points(command), "Listeners.on(Sold)", "once for each member", "[REPEAT]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Async @EventListener @ReplicatedCommand(\"on\") public void on(@IdempotencyKey Sold event) { points++; shop.bonus(); }",
+                "@Async @LeaderOnly @EventListener @ReplicatedCommand(\"on\") public void on(Sold event) { points++; }",
+                "@EventListener @ReplicatedCommand(\"on\") public void on(Saved event) { points++; }"
+            })
+    void aListeningCommandThatRunsOnceStarts(String command) throws IOException {
+        assertStarts(points(command));
+    }
+
+    private ApplicationContextRunner chain(String first, String second) throws IOException {
+        return listeners("@Autowired #context.ApplicationEventPublisher events;" + first + second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@EventListener void on(Sold event) { events.publishEvent(new Saved(event.id())); }",
+                "@EventListener Saved on(Sold event) { return new Saved(event.id()); }",
+                "@EventListener List<Saved> on(Sold event) { return List.of(new Saved(event.id())); }",
+                "@EventListener Price on(Sold event) { return shop.price(); } @Async @EventListener void on(Price event) { send(new Saved(\"a\")); } void send(Object event) { events.publishEvent(event); }"
+            })
+    void anEventThatAListenerPassesOnReachesEveryMemberToo(String first) throws IOException {
+        String second = "@Async @EventListener void then(Saved event) { %s }";
+
+        assertRefused(chain(first, second.formatted("shop.bonus();")), "once for each member", "[REPEAT]");
+        assertStarts(chain(first, second.formatted("shop.keyed(event.id());")));
+    }
+
+    @Test
+    void aSecondListenerRunsOnTheThreadOfTheFirst() throws IOException {
+        String first = "@EventListener void on(Sold event) { events.publishEvent(new Saved(event.id())); }";
+        String second = "@EventListener void then(Saved event) { shop.keyed(event.id()); }";
+
+        assertRefused(chain(first, second), "own thread", "[REPEAT]");
+        assertStarts(chain("@Async " + first, second));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Async @LeaderOnly @EventListener public void on(Sold event) { events.publishEvent(new Saved(event.id())); }",
+                "@Deterministic(value = \"one member has a customer\", ignore = Kind.REPEAT) @EventListener Saved on(Sold event) { return new Saved(event.id()); }",
+                "@EventListener void on(Sold event) { System.out.println(new Saved(event.id())); events.publishEvent(shop.price()); }"
+            })
+    void anEventThatNotEveryMemberPassesOnStarts(String first) throws IOException {
+        assertStarts(chain(first, "@Async @EventListener void then(Saved event) { shop.bonus(); }"));
+    }
+
+    private ApplicationContextRunner log(String command) throws IOException {
+        return new CheckedApp(directory, """
+                public sealed interface Change {}
+                public record Opened(String id) implements Change {}
+                public record Closed(String id) implements Change {}
+                public static class Log {
+                    @ReplicatedState long size;
+                    private void emit(Change change, CommandContext context) { context.publish(change); }
+                    @ReplicatedCommand("append") public void %s
+                }
+                public static class Listeners { @TransactionalEventListener void on(Opened event) {} }
+                """.formatted(command)).context("Log", "Listeners");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "append(Change change, CommandContext context) { emit(change, context); }",
+                "append(List<Change> changes, CommandContext context) { changes.forEach(context::publish); }",
+                "append(Change change, CommandContext context) { if (change instanceof Closed closed) size--; context.publish(change); }"
+            })
+    void aSealedArgumentCanBeAnyOfItsSubtypes(String command) throws IOException {
+        assertRefused(log(command), "never called", "[EVENTS]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "append(String id, CommandContext context) { emit(new Closed(id), context); }",
+                "append(Change change, CommandContext context) { if (change instanceof Closed closed) context.publish(closed); }"
+            })
+    void aSubtypeThatNoCommandPublishesStarts(String command) throws IOException {
+        assertStarts(log(command));
+    }
 }
