@@ -7,6 +7,7 @@ import java.lang.reflect.Field;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ record WriteRule(Reach reach, Findings findings) {
     private static final Pattern ENQUEUES = Pattern.compile("\\S+(Queue|Deque) (add|offer|push|put)");
 
     void checkInCommand(Site site, DefaultTexts texts, HarmlessWrites harmless) {
-        Write write = writeAt(site);
+        Write write = writeAt(reach, site, field -> isRoot(field) || harmless.allows(field));
         storedBy(site, write).forEach(value -> texts.check(value, findings));
         if (write == null) {
             return;
@@ -72,7 +73,7 @@ record WriteRule(Reach reach, Findings findings) {
     }
 
     void checkInQuery(Site site, Reach commands) {
-        Write write = writeAt(site);
+        Write write = writeAt(reach, site, this::isRoot);
         if (write == null) {
             return;
         }
@@ -109,7 +110,13 @@ record WriteRule(Reach reach, Findings findings) {
         }
     }
 
-    private @Nullable Write writeAt(Site site) {
+    /** The static or accepted fields whose content the instruction changes. */
+    static Set<Field> rootsChangedAt(Reach reach, Site site, Predicate<Field> isRoot) {
+        Write write = writeAt(reach, site, isRoot);
+        return write == null ? Set.of() : write.roots();
+    }
+
+    private static @Nullable Write writeAt(Reach reach, Site site, Predicate<Field> isRoot) {
         Field field = reach.field(site);
         if (field != null && site.isAssignment()) {
             if (isNoChange(site, field)) {
@@ -119,10 +126,10 @@ record WriteRule(Reach reach, Findings findings) {
                             || reach.state().isOfABean(field)
                             || reach.state().contains(field)
                     ? new Write(Set.of(field), false, "")
-                    : into(site.operand(1), "by assigning " + nameOf(field));
+                    : into(reach, site.operand(1), isRoot, "by assigning " + nameOf(field));
         }
         if (site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE) {
-            return into(site.operand(2), "by assigning an element");
+            return into(reach, site.operand(2), isRoot, "by assigning an element");
         }
         if (site instanceof Call call && call.is(ADVANCES)) {
             // Only an iterator that is kept in a field outlives the call.
@@ -130,10 +137,10 @@ record WriteRule(Reach reach, Findings findings) {
             Set<Field> roots = holders.filter(reach::isLongLived).collect(Collectors.toSet());
             return new Write(roots, false, "by " + call.name() + "()");
         }
-        if (!(site instanceof Call call)) {
-            return null;
+        if (site instanceof Call call && changesFirstArgument(call)) {
+            return into(reach, call.arguments().get(0), isRoot, "by " + call.name() + "()");
         }
-        return changesFirstArgument(call) ? into(call.arguments().get(0), "by " + call.name() + "()") : null;
+        return null;
     }
 
     /** Whether the assignment only initializes an object, or sets a field that holds no data. */
@@ -156,13 +163,16 @@ record WriteRule(Reach reach, Findings findings) {
         return (!call.isStatic() && call.is(LocalRule.CHANGE)) || call.is(LocalRule.KOTLIN_CHANGE);
     }
 
-    private Write into(SourceValue object, String how) {
-        Ownership ownership =
-                new Ownership(reach, object, field -> reach.state().isOfABean(field) || isState(field));
+    private static Write into(Reach reach, SourceValue object, Predicate<Field> isRoot, String how) {
+        Ownership ownership = new Ownership(reach, object, isRoot);
         Set<Field> roots = new LinkedHashSet<>(ownership.roots());
         // Coverage tools keep their probes in such a field.
         roots.removeIf(Field::isSynthetic);
         return new Write(roots, ownership.isCaptured(), how);
+    }
+
+    private boolean isRoot(Field field) {
+        return reach.state().isOfABean(field) || isState(field);
     }
 
     private boolean isState(Field field) {
