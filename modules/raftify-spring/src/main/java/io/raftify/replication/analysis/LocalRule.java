@@ -1,10 +1,12 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
+import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.FieldNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Entry.Kind;
+import io.raftify.replication.bytecode.Walk;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -124,37 +126,52 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
 
     /** The bean behind its proxy, given to code that can call its commands and cannot be looked into. */
     private void handedOut(Call call, @Nullable Code target) {
-        if (target == null && !call.is(LOOK) && call.passedAs(classes::hasMarks).anyMatch(program::isSelf)) {
+        if (target == null && !call.is(LOOK) && call.passedAs(this::hasMarks).anyMatch(this::holdsSelf)) {
             report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to " + call.describe());
         }
     }
 
     /** Whoever takes the bean from that collection can call its commands. A type without commands and queries does not let it. */
     private void keptInCollection(Call call) {
-        if (!call.is(KEEPS)) {
+        if (!call.is(KEEPS) || call.arguments().isEmpty()) {
             return;
         }
-        // The bean's own code creates such objects for its commands, as an inner class does.
-        boolean ofOtherObject = !classes.isOwn(call.code());
-        boolean callable = call.passed().stream()
-                .flatMap(element -> ofOtherObject
-                        ? Stream.concat(Stream.of(element), passedToConstructorOf(element, call.code()))
-                        : Stream.of(element))
-                .filter(program::isSelf)
-                .flatMap(program::sources)
-                .map(source -> DefaultTexts.typeOf(source).getInternalName())
-                .anyMatch(type -> classes.hasMarks(type) || type.equals("java/lang/Object"));
-        if (callable && isInAField(call.receiver())) {
+        Stream<Site> elements = call.arguments().stream().skip(1).flatMap(program::sources);
+        boolean callable = Walk.<Site>stream(elements, site -> partsOf(site).flatMap(program::sources))
+                .filter(source -> Containers.handedOn(source) == null && mayHaveMarks(source))
+                .anyMatch(source -> holdsSelf(new SourceValue(1, source.instruction())));
+        if (callable && isInAField(call.arguments().get(0))) {
             report.find(EnumSet.allOf(Kind.class), Cause.LEAK, call, "to a collection, by " + call.describe());
         }
     }
 
-    /** The element may wrap the bean, as a subscription does. */
-    private static Stream<SourceValue> passedToConstructorOf(SourceValue element, Code method) {
-        return method.calls()
-                .filter(call ->
-                        call.name().equals("<init>") && !Collections.disjoint(call.receiver().insns, element.insns))
-                .flatMap(call -> call.passed().stream());
+    /** An element may wrap the bean, as a subscription does. The bean's own code creates such objects for its commands. */
+    private Stream<SourceValue> partsOf(Site element) {
+        if (element.opcode() == Opcodes.NEW && !classes.isOwn(element.code())) {
+            return element.callsOnResult()
+                    .filter(call -> call.name().equals("<init>"))
+                    .flatMap(call -> call.passed().stream());
+        }
+        return Stream.ofNullable(Containers.handedOn(element)).flatMap(List::stream);
+    }
+
+    private boolean mayHaveMarks(Site source) {
+        String type = DefaultTexts.typeOf(source).getInternalName();
+        return hasMarks(type) || elementOf(type).equals("java/lang/Object");
+    }
+
+    private boolean hasMarks(String type) {
+        return classes.hasMarks(elementOf(type));
+    }
+
+    /** The internal name of an array's elements, or of the type itself. */
+    private static String elementOf(String type) {
+        return type.startsWith("[") ? Type.getType(type).getElementType().getInternalName() : type;
+    }
+
+    /** Whether the value may be the bean itself, also after a null check or in an array. */
+    private boolean holdsSelf(SourceValue value) {
+        return program.origins(value, Containers::handedOn).stream().anyMatch(program::isThis);
     }
 
     private boolean isInAField(SourceValue collection) {
@@ -166,7 +183,7 @@ record LocalRule(Program program, BeanClasses classes, Report report) {
 
     private void assigned(Site site, @Nullable FieldNode field) {
         FieldInsnNode instruction = (FieldInsnNode) site.instruction();
-        if (!classes.isInOwnPackage(site.code().owner().name) && program.isSelf(site.operand(0))) {
+        if (!classes.isInOwnPackage(site.code().owner().name) && holdsSelf(site.operand(0))) {
             report.find(EnumSet.allOf(Kind.class), Cause.LEAK, site, "to the field " + instruction.name);
         } else if (site.opcode() == Opcodes.PUTFIELD && field == null) {
             changed(site, site.operand(1), false, instruction.name);

@@ -240,7 +240,7 @@ final class Program {
     }
 
     /** Whether it is the object itself in a method of the bean. */
-    private boolean isThis(Site site) {
+    boolean isThis(Site site) {
         return classes.isOwn(site.code())
                 && !site.code().isStatic()
                 && ValueSources.argument(0).test(site.instruction());
