@@ -39,9 +39,20 @@ class EscapingStateTests {
                     void wrap(Observer observer) { subscriptions.add(new Subscription(observer)); }
                     void keep(T each) { any.add(each); }
                     void closeLater(AutoCloseable resource) { resources.add(resource); }
+                    void check(Observer observer) { observers.add(Objects.requireNonNull(observer)); }
+                    void addAll(Observer... all) { Collections.addAll(observers, all); }
+                    void addList(Observer... all) { observers.addAll(Arrays.asList(all)); }
+                    void addEach(Observer... all) { for (Observer each : all) observers.add(each); }
+                    void closeAll(AutoCloseable first, AutoCloseable... rest) { resources.add(Objects.requireNonNull(first)); Collections.addAll(resources, rest); }
+                    void count(Observer... all) { List<Observer> local = new ArrayList<>(); Collections.addAll(local, all); }
                 }
                 @FunctionalInterface public interface Check { boolean test(String item); }
                 public record Cursor(int size, Iterator<String> items) {}
+                public static class Rows { Iterator<String> items; }
+                public static class MoreRows extends Rows {}
+                public static class Lazy { java.util.function.Supplier<String> first; }
+                public enum Format { PLAIN; final java.util.function.UnaryOperator<String> apply = String::trim; }
+                public static class Listing { static Runnable hook; List<String> items; Comparator<String> order; Format format; Listing next; }
                 public static class Shop implements Observer, AutoCloseable {
                     @ReplicatedState List<String> items = new ArrayList<>();
                     @ReplicatedState final Map<String, Long> prices = new TreeMap<>();
@@ -64,6 +75,10 @@ class EscapingStateTests {
                 "registry.subscribe(\"items\", this);",
                 "registry.wrap(this);",
                 "registry.keep(this);",
+                "registry.check(this);",
+                "registry.addAll(this);",
+                "registry.addList(this);",
+                "registry.addEach(this);",
                 "registry.observers.add(this);"
             })
     void aBeanInACollectionFailsTheStart(String code) throws IOException {
@@ -73,6 +88,7 @@ class EscapingStateTests {
     @Test
     void theProxyOrATypeWithoutCommandsMayBeKept() throws IOException {
         assertStarts(shop("Shop(Registry<Observer> registry) { registry.closeLater(this); }"));
+        assertStarts(shop("Shop(Registry<Observer> all) { all.closeAll(this, this); all.count(this); }"));
         assertStarts(shop(
                 "", "@Autowired void register(Registry<Observer> registry, Shop proxy) { registry.register(proxy); }"));
         assertStarts(shop("""
@@ -120,10 +136,26 @@ class EscapingStateTests {
                 "Iterable<String> all() { return items::iterator; }",
                 "Check all() { return items::contains; }",
                 "Optional<Runnable> all() { return Optional.of(items::size); }",
+                "Rows all() { return new Rows(); }",
+                "List<MoreRows> all() { return List.of(); }",
+                "Lazy all() { return new Lazy(); }",
                 "Cursor all() { return new Cursor(1, items.iterator()); }"
             })
     void aResultThatCannotBeCopiedFailsTheStart(String query) throws IOException {
         assertRefused(shop("@ReplicatedQuery public " + query), "an iterator or a function", "Return a list");
+    }
+
+    @Test
+    void aClassOfDataMayBeAResult() throws IOException {
+        assertStarts(shop("@ReplicatedQuery public Listing all() { return new Listing(); }"));
+    }
+
+    @Test
+    void aReviewLiftsTheRefusalOfAResultAndOfAKeptBean() throws IOException {
+        assertStarts(shop("""
+                @Deterministic(value = "a copy", ignore = Kind.LOCAL_CHANGE) @ReplicatedQuery public Rows all() { return new Rows(); }
+                @Deterministic(value = "never called", ignore = Kind.LOCAL_CHANGE) @Autowired void join(Registry<Observer> registry) { registry.addAll(this); }
+                """));
     }
 
     @Test

@@ -1,20 +1,19 @@
 package io.raftify.replication.analysis;
 
-import io.raftify.asm.Handle;
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.Type;
 import io.raftify.replication.bytecode.Classes;
-import io.raftify.replication.bytecode.Instructions;
+import io.raftify.replication.types.ClassModel;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.Spliterator;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
@@ -57,7 +56,7 @@ record QueryResultRule(Reach commands, Reach queries) {
                                 && !lambda.owner().startsWith("java/lang/invoke/"));
     }
 
-    /** The type itself, its elements, and the components of a record. */
+    /** The type itself, its elements, and its fields. */
     private Stream<Class<?>> uncopiedIn(ResolvableType type, Set<java.lang.reflect.Type> seen) {
         Class<?> raw = type.toClass();
         if (isUncopied(raw)) {
@@ -68,10 +67,20 @@ record QueryResultRule(Reach commands, Reach queries) {
         }
         Stream<ResolvableType> elements =
                 type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
-        Stream<ResolvableType> components = Stream.ofNullable(raw.getRecordComponents())
-                .flatMap(Stream::of)
-                .map(component -> ResolvableType.forMethodReturnType(component.getAccessor()));
-        return Stream.concat(elements, components).flatMap(part -> uncopiedIn(part, seen));
+        Stream<ResolvableType> fields = fieldsOf(raw).map(field -> ResolvableType.forField(field, type));
+        return Stream.concat(elements, fields).flatMap(part -> uncopiedIn(part, seen));
+    }
+
+    /** The fields that a copy has. Constants and beans are shared, and a class's comparator only sorts what it is given. */
+    private Stream<Field> fieldsOf(Class<?> type) {
+        if (type.isEnum() || commands.application().beanClasses().contains(type)) {
+            return Stream.empty();
+        }
+        return Classes.withSupertypes(type)
+                .filter(level -> level.isRecord() || commands.applicationCode().isNearABean(level))
+                .flatMap(level -> Stream.of(level.getDeclaredFields()))
+                .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+                .filter(field -> ClassModel.isState(field) && (type.isRecord() || field.getType() != Comparator.class));
     }
 
     /** The state cannot hold a lambda, so the objects of an interface that it has are data. */
@@ -89,25 +98,9 @@ record QueryResultRule(Reach commands, Reach queries) {
     /** Whether a command calls the query, and the beans call it nowhere outside commands and queries. */
     private boolean isOnlyCalledByCommands(Class<?> bean, Method query) {
         return commands.files().code(query).anyMatch(commands::runs)
-                && commands.application().beanTypes().stream()
-                        .filter(commands.applicationCode()::contains)
-                        .flatMap(type -> Stream.of(type.getNestMembers()))
-                        .distinct()
-                        .flatMap(type -> callersIn(type, bean, query))
+                && new BeanCode(commands)
+                        .callersOf(bean, Classes.signature(query))
                         .allMatch(caller ->
                                 caller.is(Opcodes.ACC_BRIDGE) || commands.runs(caller) || queries.runs(caller));
-    }
-
-    private Stream<Code> callersIn(Class<?> type, Class<?> bean, Method query) {
-        Set<String> owners =
-                Classes.withSupertypes(bean).map(Type::getInternalName).collect(Collectors.toSet());
-        Predicate<Handle> isQuery = target -> owners.contains(target.getOwner())
-                && (target.getName() + target.getDesc()).equals(Classes.signature(query));
-        return Stream.ofNullable(commands.files().find(Type.getInternalName(type), type))
-                .flatMap(file -> file.methods.stream()
-                        .filter(method -> Instructions.of(method)
-                                .flatMap(Instructions::targets)
-                                .anyMatch(isQuery))
-                        .map(method -> commands.files().code(file, method)));
     }
 }
