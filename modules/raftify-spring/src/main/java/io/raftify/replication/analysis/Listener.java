@@ -1,5 +1,9 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.asm.Type;
+import io.raftify.asm.tree.AbstractInsnNode;
+import io.raftify.asm.tree.InvokeDynamicInsnNode;
+import io.raftify.asm.tree.LdcInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.replication.bytecode.ApplicationCode;
 import java.lang.reflect.Method;
@@ -84,7 +88,17 @@ record Listener(BeanMethod method, List<Class<?>> events) {
         return events.isEmpty()
                 && files.code(method.method())
                         .flatMap(code -> code.sites().stream())
-                        .anyMatch(site -> site.instruction() instanceof TypeInsnNode type
-                                && type.desc.equals(RESYNC.replace('.', '/')));
+                        .flatMap(site -> typesIn(site.instruction()))
+                        .anyMatch(Type.getObjectType(RESYNC.replace('.', '/'))::equals);
+    }
+
+    /** The constants of a type test, a class literal or a switch over types. */
+    private static Stream<Object> typesIn(AbstractInsnNode instruction) {
+        return switch (instruction) {
+            case TypeInsnNode test -> Stream.of(Type.getObjectType(test.desc));
+            case LdcInsnNode literal -> Stream.of(literal.cst);
+            case InvokeDynamicInsnNode typeSwitch -> Stream.of(typeSwitch.bsmArgs);
+            default -> Stream.empty();
+        };
     }
 }
