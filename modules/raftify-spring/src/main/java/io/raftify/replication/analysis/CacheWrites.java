@@ -1,10 +1,11 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
-import io.raftify.asm.tree.ClassNode;
 import io.raftify.asm.tree.analysis.SourceValue;
-import io.raftify.replication.bytecode.Instructions;
+import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Walk;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -17,15 +18,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /**
- * Finds the instructions of listeners that fill or evict a cache or a long-lived map. A map is no cache if it holds counters or
- * connections, or if only the listeners read it.
+ * Finds the instructions of listeners that fill or evict a cache or a long-lived map. A map is no cache if it holds connections, if its
+ * {@link MapContent content} does not follow the state, or if only the listeners read it.
  */
 @NullMarked
 final class CacheWrites {
 
-    private static final String CACHE_ANNOTATIONS = "Lorg/springframework/cache/annotation/Cach(eEvict|ePut|ing);";
+    static final Pattern EVICTS = Pattern.compile("java/util/\\S+ (remove|retain|clear)");
+
+    private static final List<String> CACHE_ANNOTATIONS = Stream.of("CacheEvict", "CachePut", "Caching")
+            .map("org.springframework.cache.annotation."::concat)
+            .toList();
     private static final Pattern CHANGES_CACHE = Pattern.compile(
             "(org/springframework/cache|com/github/benmanes/caffeine/cache|com/google/common/cache|javax/cache|org/ehcache|org/cache2k)"
                     + "/\\S*Cache (put|evict|clear|invalidate|refresh|remove|replace)");
@@ -34,26 +42,22 @@ final class CacheWrites {
     private static final Pattern CHANGES_MAP =
             Pattern.compile(MAP + "(put|add|set|remove|clear|compute|merge|replace)");
     private static final Pattern VIEWS_MAP = Pattern.compile(MAP + Views.OF_WHOLE + "\\(");
-    private static final Pattern EVICTS = Pattern.compile("java/util/\\S+ (remove|retain|clear)");
     private static final Pattern LEADS_TO_MAP = Pattern.compile("\\S+ (get|getOrDefault|computeIfAbsent|asMap)\\(");
-    private static final Pattern SUM = Pattern.compile("java/lang/\\w+ (sum|addExact)|java/math/\\w+ add");
     private static final Pattern CONNECTION = Pattern.compile(
             "java\\.util\\.function\\..*|.*(Future|Emitter|Session|Sinks?(\\$.*)?|Latch|Deferred\\w*|BlockingQueue|Channel|Observer|Subscriber|Runnable)");
-    private static final Pattern COUNTER =
-            Pattern.compile("java\\.util\\.concurrent\\.atomic\\.(?!AtomicReference).*|io\\.micrometer\\..*");
 
     private final Reach reach;
+    private final Set<Class<?>> beanTypes;
     private final Map<Site, String> all = new LinkedHashMap<>();
 
     CacheWrites(Reach listeners) {
         this.reach = listeners;
+        this.beanTypes = reach.application().beanTypes();
         Map<Field, List<Call>> byMap = new LinkedHashMap<>();
         for (Site site : reach.sites().toList()) {
-            Code method = site.code();
-            if (site.equals(method.sites().get(0))
-                    && BeanClasses.isAnnotated(method.annotations(), CACHE_ANNOTATIONS)) {
+            if (changesCacheOfSpring(site)) {
                 all.put(site, "a cache of Spring");
-            } else if (site instanceof Call call && !call.isStatic() && isNearABean(method)) {
+            } else if (site instanceof Call call && !call.isStatic() && isNearABean(site.code())) {
                 if (call.is(CHANGES_CACHE)) {
                     all.put(site, call.describe());
                 }
@@ -62,9 +66,21 @@ final class CacheWrites {
                                 .add(call));
             }
         }
+        if (!byMap.isEmpty()) {
+            addCaches(byMap);
+        }
+    }
+
+    private void addCaches(Map<Field, List<Call>> byMap) {
+        MultiValueMap<Field, Site> changes = new LinkedMultiValueMap<>();
+        byMap.forEach(changes::addAll);
+        reach.sites()
+                .forEach(site -> WriteRule.rootsChangedAt(reach, site, byMap::containsKey)
+                        .forEach(root -> changes.add(root, site)));
+        MapContent content = new MapContent(reach);
         byMap.forEach((map, writes) -> {
             if (!holdsConnections(ResolvableType.forField(map), new HashSet<>())
-                    && !counts(map, writes)
+                    && content.followsState(map, changes.getOrDefault(map, List.of()))
                     && !isOnlyForListeners(map)) {
                 writes.forEach(write -> all.put(write, WriteRule.nameOf(map)));
             }
@@ -74,6 +90,28 @@ final class CacheWrites {
     /** Each instruction with the name of what it changes. */
     Map<Site, String> all() {
         return all;
+    }
+
+    /** Whether it begins an annotated method, or calls one that has no code, as in a repository of Spring Data. */
+    private boolean changesCacheOfSpring(Site site) {
+        Code method = site.code();
+        if (site.equals(method.sites().get(0)) && isAnnotated(method, method.owner().name, method.signature())) {
+            return true;
+        }
+        return site instanceof Call call
+                && call.isVirtual()
+                && reach.targets(call).stream().allMatch(target -> target.name().startsWith("lambda$"))
+                && isAnnotated(method, call.owner(), call.name() + call.descriptor());
+    }
+
+    private boolean isAnnotated(Code user, String owner, String signature) {
+        return reach.load(user, owner).stream()
+                .filter(type -> reach.applicationCode().contains(type) && beanTypes.contains(type))
+                .flatMap(type -> Classes.declared(type, signature))
+                .filter(method -> (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0)
+                .map(method -> new BeanMethod(method.getDeclaringClass(), method))
+                .flatMap(method -> CACHE_ANNOTATIONS.stream().map(method::annotationOrThatOfClass))
+                .anyMatch(MergedAnnotation::isPresent);
     }
 
     /** A library has caches of its own. */
@@ -107,64 +145,55 @@ final class CacheWrites {
             return CONNECTION.matcher(raw.getName()).matches()
                     || Stream.of(type.getGenerics()).anyMatch(part -> holdsConnections(part, seen));
         }
+        if (raw.isInterface()) {
+            return !raw.isSealed() && Stream.of(raw.getMethods()).anyMatch(CacheWrites::isCallback);
+        }
         return Stream.of(raw.getDeclaredFields())
                 .filter(field -> !Modifier.isStatic(field.getModifiers()))
                 .anyMatch(field -> holdsConnections(ResolvableType.forField(field), seen));
     }
 
-    /** Whether the values are counters, or numbers to which a listener adds. */
-    private boolean counts(Field map, List<Call> writes) {
-        Class<?> value = ResolvableType.forField(map).asMap().getGeneric(1).toClass();
-        if (COUNTER.matcher(value.getName()).matches()) {
-            return true;
-        }
-        return Number.class.isAssignableFrom(value)
-                && writes.stream()
-                        .flatMap(write -> write.passed().stream())
-                        .flatMap(passed -> new Trace(reach, passed).originsBy(this::operandsOrResults).stream())
-                        .anyMatch(CacheWrites::isAddition);
+    /** An interface of data has only getters and setters. */
+    private static boolean isCallback(Method method) {
+        return Modifier.isAbstract(method.getModifiers())
+                && (method.getReturnType() == void.class
+                        ? !method.getName().startsWith("set")
+                        : method.getDeclaringClass().isAnnotationPresent(FunctionalInterface.class));
     }
 
-    private List<SourceValue> operandsOrResults(Call call) {
-        return call.isLater()
-                ? reach.targets(call).stream().flatMap(Code::results).toList()
-                : call.arguments();
-    }
-
-    private static boolean isAddition(Site site) {
-        return (site.opcode() >= Opcodes.IADD && site.opcode() <= Opcodes.DADD)
-                || (site instanceof Call call && call.is(SUM));
-    }
-
-    /** Whether the listeners read the map, and no other method of its class does. Subscribers and a throttle are kept like that. */
+    /** Whether the listeners read the map, and its content reaches no other method. Subscribers and a throttle are kept like that. */
     private boolean isOnlyForListeners(Field map) {
-        ClassNode owner = reach.files().of(map.getDeclaringClass());
-        List<Code> readers = owner.methods.stream()
-                .filter(method -> Instructions.of(method).anyMatch(each -> FieldStatements.uses(each, map)))
-                .map(method -> reach.files().code(owner, method))
-                .filter(method -> method.sites().stream().anyMatch(site -> readsContent(site, map)))
-                .toList();
-        return !readers.isEmpty() && readers.stream().allMatch(reach::runs);
+        BeanCode beans = new BeanCode(reach);
+        List<Code> readers =
+                beans.readsOf(map).filter(CacheWrites::isRead).map(Site::code).toList();
+        return !readers.isEmpty()
+                && Walk.<Code>stream(readers.stream(), method -> receiversOf(method, beans))
+                        .allMatch(method -> method.is(Opcodes.ACC_BRIDGE) || isOfListeners(method));
     }
 
-    private static boolean readsContent(Site site, Field map) {
-        return FieldStatements.uses(site.instruction(), map) && !site.isAssignment() && isRead(site);
+    /** The methods that get the result of this one, or that run it as their lambda. */
+    private Stream<Code> receiversOf(Code method, BeanCode beans) {
+        if (method.signature().endsWith(")V") && !method.is(Opcodes.ACC_SYNTHETIC)) {
+            return Stream.empty();
+        }
+        return reach.load(method, method.owner().name).stream()
+                .flatMap(owner -> beans.callersOf(owner, method.signature()));
     }
 
-    /** Whether the value is passed on, or leads to a result that the method uses for more than a change. */
-    private static boolean isRead(Site value) {
-        return !value.code().acceptsAllUses(value.instruction()::equals, (user, position) -> {
-            if (position != 0) {
-                return false;
-            }
-            return user instanceof Call call
-                    ? !call.isStatic() && isOnlyAChange(call)
-                    : user.opcode() == Opcodes.CHECKCAST;
-        });
+    /** No code shows the callers of a controller's method. */
+    private boolean isOfListeners(Code method) {
+        return reach.runs(method) && !BeanClasses.isAnnotated(method.annotations(), ".*Mapping;");
     }
 
-    private static boolean isOnlyAChange(Call call) {
-        boolean leadsOn = call.is(LEADS_TO_MAP) || call.is(VIEWS_MAP);
-        return (leadsOn || call.is(CHANGES_MAP) || WriteRule.changesFirstArgument(call)) && !isRead(call);
+    /** Whether the map is passed on, or leads to a result that the method uses for more than a change. */
+    private static boolean isRead(Site map) {
+        return Use.inMethod(map, CacheWrites::changesOrLeadsOn).findAny().isPresent();
+    }
+
+    private static boolean changesOrLeadsOn(Call call) {
+        return call.is(LEADS_TO_MAP)
+                || call.is(VIEWS_MAP)
+                || call.is(CHANGES_MAP)
+                || WriteRule.changesFirstArgument(call);
     }
 }
