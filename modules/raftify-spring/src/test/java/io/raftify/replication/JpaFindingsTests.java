@@ -114,6 +114,37 @@ class JpaFindingsTests {
         assertThat(ReplicationTestSupport.warning(app.context("Rows", "Forms"))).isEmpty();
     }
 
+    private CompiledApp signUp(String field, String command) throws IOException {
+        return app("""
+                @#Entity static class User { @#Id long id; @#Version long version; String name; %s String password; }
+                public static class Names {
+                    @ReplicatedState final Map<Long, String> names = new TreeMap<>();
+                    %s @ReplicatedCommand("add") public void add(List<User> users) { users.forEach(user -> names.put(user.id, user.name)); }
+                }
+                """.formatted(field, command));
+    }
+
+    @Test
+    void transientFieldOfAnArgumentIsRefused() throws IOException {
+        CompiledApp app = signUp("@#Transient", "");
+
+        assertThat(ReplicationTestSupport.findings(app.context("Names")))
+                .contains("User.password has @Transient", "Names.add() takes User", "in the caller")
+                .containsOnlyOnce("[JPA]");
+        assertThat(ReplicationTestSupport.warning(app.context("Names"))).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        @#Transient @Derived | ''
+        ''                   | ''
+        @#Transient          | @Deterministic(value = "always null", ignore = Deterministic.Kind.JPA)
+        """)
+    void argumentStartsWithEachRemedy(String field, String command) throws IOException {
+        assertThat(ReplicationTestSupport.findings(signUp(field, command).context("Names")))
+                .isEmpty();
+    }
+
     /** The code that the findings ask for. */
     @Test
     void replacementsStartAndWork() throws IOException {

@@ -97,7 +97,7 @@ final class JpaCheck {
 
     private JpaCheck() {}
 
-    /** One finding for each declaration in the state that gives wrong results without JPA. */
+    /** One finding for each declaration in the state or in a command's argument that gives wrong results without JPA. */
     static List<Finding> findings(Collection<ReplicatedBean> beans) {
         Map<Class<?>, List<JpaReliance>> byEntity = reliances(beans);
         Set<JpaReliance> unreported = new HashSet<>();
@@ -108,11 +108,34 @@ final class JpaCheck {
                 for (Class<?> entity : unreported.isEmpty() ? List.<Class<?>>of() : classesReachedFrom(List.of(type))) {
                     for (JpaReliance reliance : byEntity.getOrDefault(entity, List.of())) {
                         if (!isReviewed(bean.type(), state, entity, reliance.owner()) && unreported.remove(reliance)) {
-                            findings.add(finding(bean, state, entity, reliance));
+                            findings.add(finding(bean, state.getName() + " stores", entity, reliance));
                         }
                     }
                 }
             });
+        }
+        Set<String> known = new HashSet<>();
+        byEntity.values().forEach(all -> all.forEach(reliance -> known.add(reliance.member())));
+        for (ReplicatedBean bean : beans) {
+            bean.commands().keySet().forEach(command -> findings.addAll(loggedFields(bean, command, known)));
+        }
+        return findings;
+    }
+
+    /**
+     * The log stores every argument, and so the {@code @Transient} fields of an entity that the state does not have.
+     *
+     * @param known the members that are not reported again; receives the new ones
+     */
+    private static List<Finding> loggedFields(ReplicatedBean bean, Method command, Set<String> known) {
+        List<Finding> findings = new ArrayList<>();
+        List<ValueType> arguments = parametersOf(command, bean.type()).toList();
+        for (Class<?> entity : classesReachedFrom(arguments)) {
+            for (JpaReliance reliance : JpaReliance.inArgument(entity)) {
+                if (!isReviewed(bean.type(), command, entity, reliance.owner()) && known.add(reliance.member())) {
+                    findings.add(finding(bean, command.getName() + "() takes", entity, reliance));
+                }
+            }
         }
         return findings;
     }
@@ -121,11 +144,11 @@ final class JpaCheck {
         return Stream.of(holders).anyMatch(holder -> Reviews.cover(holder, Deterministic.Kind.JPA));
     }
 
-    /** @param state the replicated field that leads to the entity */
-    private static Finding finding(ReplicatedBean bean, Field state, Class<?> entity, JpaReliance reliance) {
+    /** @param use the member of the bean that leads to the entity, and a verb */
+    private static Finding finding(ReplicatedBean bean, String use, Class<?> entity, JpaReliance reliance) {
         JpaReliance.Rule rule = reliance.rule();
-        String what = reliance.what() + ", and " + bean.type().getSimpleName() + "." + state.getName() + " stores "
-                + entity.getSimpleName();
+        String user = bean.type().getSimpleName() + "." + use;
+        String what = reliance.what() + ", and " + user + " " + entity.getSimpleName();
         return new Finding(
                 new Finding.Place(bean.type(), ClassFileReader.sourceFileOf(reliance.owner()), reliance.member(), null),
                 new Finding.Problem(Deterministic.Kind.JPA, what, rule.detail, rule.why, rule.remedy));
@@ -198,10 +221,12 @@ final class JpaCheck {
     }
 
     private static boolean takes(Method command, Class<?> bean, Class<?> entity) {
+        return parametersOf(command, bean).flatMap(JpaCheck::classesIn).anyMatch(type -> type.raw() == entity);
+    }
+
+    private static Stream<ValueType> parametersOf(Method command, Class<?> bean) {
         return IntStream.range(0, command.getParameterCount())
-                .mapToObj(i -> ValueType.of(ResolvableType.forMethodParameter(command, i, bean)))
-                .flatMap(JpaCheck::classesIn)
-                .anyMatch(type -> type.raw() == entity);
+                .mapToObj(i -> ValueType.of(ResolvableType.forMethodParameter(command, i, bean)));
     }
 
     private static boolean isSafeSave(Method command) {

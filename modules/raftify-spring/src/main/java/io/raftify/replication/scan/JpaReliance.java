@@ -54,6 +54,10 @@ record JpaReliance(Rule rule, Class<?> owner, String member, String what) {
                 "@Transient",
                 "it is stored like any other field, so its value, such as a password, reaches the disk.",
                 "Mark it @Derived and not final, and let it start as null, zero or false. That keeps it out of the log and of snapshots. A command then does not receive its value. To store the value, remove @Transient."),
+        TRANSIENT_ARGUMENT(
+                "@Transient",
+                "the log stores every field of an argument, so its value, such as a password, reaches the disk.",
+                "Mark it @Derived and not final, and let it start as null, zero or false. A command then does not receive its value. If the command needs it, compute what the state keeps in the caller, such as the hash of a password, and pass that instead. To store the value, remove @Transient."),
         EVENTS(
                 "domain events",
                 "no repository publishes them, so they vanish.",
@@ -80,6 +84,11 @@ record JpaReliance(Rule rule, Class<?> owner, String member, String what) {
 
         boolean isId() {
             return has("Id") || has("EmbeddedId");
+        }
+
+        /** On a getter, {@code @Transient} only tells JPA that there is no column. */
+        boolean isTransient() {
+            return has("Transient") && element instanceof Field;
         }
 
         String column() {
@@ -116,8 +125,7 @@ record JpaReliance(Rule rule, Class<?> owner, String member, String what) {
             if (property.marks.stream().anyMatch(mark -> !text(mark, "mappedBy").isEmpty())) {
                 found.add(property.relies(Rule.INVERSE_SIDE, "is the inverse side of a relation (mappedBy)"));
             }
-            // On a getter, @Transient only tells JPA that there is no column.
-            if (property.has("Transient") && property.element instanceof Field) {
+            if (property.isTransient()) {
                 found.add(property.relies(Rule.TRANSIENT, "has @Transient"));
             }
         }
@@ -133,6 +141,18 @@ record JpaReliance(Rule rule, Class<?> owner, String member, String what) {
             found.add(new JpaReliance(Rule.EVENTS, entity, entity.getSimpleName(), "has domain events"));
         }
         return found;
+    }
+
+    /** Those that matter if only the log stores the class. JPA never stored a class without a mapping, such as a form. */
+    static List<JpaReliance> inArgument(Class<?> type) {
+        List<Property> properties = propertiesOf(type);
+        if (marksOf(type).isEmpty() && properties.stream().noneMatch(Property::isId)) {
+            return List.of();
+        }
+        return properties.stream()
+                .filter(Property::isTransient)
+                .map(property -> property.relies(Rule.TRANSIENT_ARGUMENT, "has @Transient"))
+                .toList();
     }
 
     /** The classes with one field that are the whole id of this entity. */
