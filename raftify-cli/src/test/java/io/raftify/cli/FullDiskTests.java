@@ -61,8 +61,15 @@ class FullDiskTests {
         assertThat(full).hasMessageContaining("raftify reserve");
         int stored = cluster.orders().size();
 
+        // The peers keep the log for n1 only if its compaction would not end their own shortage.
+        for (int peer = 2; peer <= members; peer++) {
+            cluster.disk("n" + peer).take((reserveMegabytes / 4L) << 20);
+        }
         cluster.restart("n1");
         assertThat(cluster.orders().size()).isEqualTo(stored);
+        for (int peer = 2; peer <= members; peer++) {
+            cluster.disk("n" + peer).makeRoom();
+        }
         cluster.fill(FullDiskTests::add);
         cluster.member("n" + members).succeeds("reserve", "orders.clear");
         assertThatThrownBy(() -> add(cluster.orders())).isInstanceOf(DiskFullException.class);
