@@ -39,8 +39,11 @@ final class StoredViews {
     private static final int MAX_NESTING = 3;
     private static final int MAX_CALLS = 4;
 
-    /** @param path leads from an origin of the container to the place where the value is after the insertion */
-    private record Insertion(List<String> path, SourceValue value) {}
+    /**
+     * @param path leads from an origin of the container to the elements that the insertion adds
+     * @param all whether those are the elements of the value, instead of the value itself
+     */
+    private record Insertion(List<String> path, SourceValue value, boolean all) {}
 
     private final Reach reach;
 
@@ -140,35 +143,33 @@ final class StoredViews {
         for (Insertion insertion : insertions.get().getOrDefault(container, List.of())) {
             int length = insertion.path().size();
             if (length <= path.size() && path.subList(0, length).equals(insertion.path())) {
-                trace.add(insertion.value(), path.subList(length, path.size()), List.of());
+                List<String> inElement = path.subList(length, path.size());
+                trace.add(
+                        insertion.value(), insertion.all() ? Ownership.fromContainer(inElement) : inElement, List.of());
             }
         }
     }
 
     private MultiValueMap<Object, Insertion> findInsertions() {
         MultiValueMap<Object, Insertion> found = new LinkedMultiValueMap<>();
-        List<String> element = Ownership.fromContainer(List.of());
         reach.sites().forEach(site -> {
             if (site.opcode() == Opcodes.AASTORE) {
-                note(site.operand(2), element, List.of(site.operand(0)), found);
+                note(site.operand(2), List.of(site.operand(0)), false, found);
             } else if (site instanceof Call call && call.is(INSERTS) && !call.isStatic()) {
                 boolean all = call.name().equals("addAll") || call.name().equals("putAll");
-                note(call.receiver(), all ? List.of() : element, withoutKey(call.passed()), found);
+                note(call.receiver(), withoutKey(call.passed()), all, found);
             }
         });
         return found;
     }
 
-    /** @param place where the values are in the container afterwards */
     private void note(
-            SourceValue container,
-            List<String> place,
-            List<SourceValue> values,
-            MultiValueMap<Object, Insertion> found) {
+            SourceValue container, List<SourceValue> values, boolean all, MultiValueMap<Object, Insertion> found) {
+        List<String> element = Ownership.fromContainer(List.of());
         Ownership.walk(reach, new Trace(reach, container), reach.state()::contains, step -> {
             List<String> path =
-                    Stream.concat(step.path().stream(), place.stream()).toList();
-            values.forEach(value -> found.add(keyOf(step.site()), new Insertion(path, value)));
+                    Stream.concat(step.path().stream(), element.stream()).toList();
+            values.forEach(value -> found.add(keyOf(step.site()), new Insertion(path, value, all)));
             return true;
         });
     }
