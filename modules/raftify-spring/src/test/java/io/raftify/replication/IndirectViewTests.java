@@ -180,6 +180,19 @@ class IndirectViewTests {
     }
 
     @Test
+    void aValueWithAViewMayBeComparedOrPrinted() throws IOException {
+        assertStarts(
+                club(
+                        "",
+                        "if (!rounds.contains(new Round(local.keySet()))) { rounds.add(new Round(new TreeSet<>(given))); }",
+                        "rounds.remove(new Round(local.keySet()));",
+                        "if (new Round(local.keySet()).equals(rounds.getLast())) { rounds.clear(); }",
+                        "if (Objects.equals(rounds.getLast(), new Round(local.keySet()))) { rounds.clear(); }",
+                        "names.add(\"round \" + new Round(local.keySet()));",
+                        "org.slf4j.LoggerFactory.getLogger(\"club\").info(\"{}\", new Round(local.keySet()));"));
+    }
+
+    @Test
     void aReviewOfTheCommandSuppressesTheFinding() throws IOException {
         String review = "@Deterministic(value = \"replaced before the command ends\", ignore = Kind.UNREPLICATED)";
         assertStarts(club(review, "team = new Team(local.keySet());"));

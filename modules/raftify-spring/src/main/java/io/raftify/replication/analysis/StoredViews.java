@@ -36,6 +36,11 @@ final class StoredViews {
     private static final Pattern INSERTS =
             Pattern.compile("java/util/\\S+ (add|put|offer|push|set\\(|replace|merge|compute)");
 
+    /** These compare or print their operands, and keep none. */
+    private static final Pattern KEEPS_NOTHING = Pattern.compile("\\S+ (equals|hashCode|toString)\\(|\\S+/(Log|Logger) "
+            + "|java/util/\\S+ (contains\\w*|indexOf|lastIndexOf|get|remove)\\("
+            + "|java/lang/(String |invoke/StringConcatFactory )|kotlin/jvm/internal/Intrinsics ");
+
     private static final int MAX_NESTING = 3;
     private static final int MAX_CALLS = 4;
 
@@ -198,6 +203,9 @@ final class StoredViews {
 
     private boolean onlyReads(Site use, int operand, int calls) {
         if (use instanceof Call call) {
+            if (call.is(KEEPS_NOTHING)) {
+                return true;
+            }
             List<Code> targets = reach.targets(call);
             return targets.isEmpty()
                     ? operand == 0 && call.name().equals("<init>")
