@@ -53,6 +53,8 @@ final class Rules {
         queries.sites().forEach(site -> writes.checkInQuery(site, commands));
         commands.sites().forEach(new ConstantRule(commands, inCommands)::check);
         queries.sites().forEach(new ConstantRule(queries, inQueries)::check);
+        commands.sites().forEach(new ValueIdentityRule(commands, new StateWrites(commands), inCommands)::check);
+        queries.sites().forEach(new ValueIdentityRule(queries, new StateWrites(queries), inQueries)::check);
         commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
         commands.sites().forEach(new SubclassFieldRule(commands, inCommands)::check);
