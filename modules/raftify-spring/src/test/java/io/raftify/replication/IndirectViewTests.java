@@ -149,47 +149,44 @@ class IndirectViewTests {
 
     @Test
     void theElementsOfAViewMayBeAddedToANestedCollection() throws IOException {
-        assertStarts(
-                club(
-                        "",
-                        "groups.computeIfAbsent(\"all\", key -> new TreeSet<>()).addAll(fees.keySet());",
-                        "groups.get(\"all\").addAll(given.subList(0, 2));",
-                        "team.roles().get(\"all\").addAll(local.keySet());",
-                        "team.names.addAll(local.keySet()); names = team.names;",
-                        "groups.values().forEach(group -> group.addAll(fees.keySet()));",
-                        "chosen.ifPresent(group -> group.addAll(fees.keySet()));",
-                        "groups.merge(\"all\", new TreeSet<>(local.keySet()), (old, added) -> { old.addAll(fees.keySet()); return old; });",
-                        "groups.compute(\"all\", (key, old) -> { Set<String> all = old == null ? new TreeSet<>() : old; all.addAll(local.keySet()); return all; });",
-                        "Set<String> all = new TreeSet<>(); all.addAll(fees.keySet()); groups.put(\"all\", all);"));
+        assertStarts(club(
+                "",
+                "groups.computeIfAbsent(\"all\", key -> new TreeSet<>()).addAll(fees.keySet());",
+                "groups.get(\"all\").addAll(given.subList(0, 2));",
+                "team.roles().get(\"all\").addAll(local.keySet());",
+                "team.names.addAll(local.keySet()); names = team.names;",
+                "groups.values().forEach(group -> group.addAll(fees.keySet()));",
+                "chosen.ifPresent(group -> group.addAll(fees.keySet()));",
+                "groups.merge(\"all\", new TreeSet<>(local.keySet()), (old, added) -> { old.addAll(fees.keySet()); return old; });",
+                "groups.compute(\"all\", (key, old) -> { Set<String> all = old == null ? new TreeSet<>() : old; all.addAll(local.keySet()); return all; });",
+                "Set<String> all = new TreeSet<>(); all.addAll(fees.keySet()); groups.put(\"all\", all);"));
     }
 
     @Test
     void aCopyThatAPipelineMakesOfAViewStarts() throws IOException {
-        assertStarts(
-                club(
-                        "",
-                        "names = Optional.of(local).map(Map::keySet).<Set<String>>map(TreeSet::new).orElseGet(TreeSet::new);",
-                        "chosen = Optional.of(local.keySet()).map(view -> new TreeSet<>(view));",
-                        "names = java.util.stream.Stream.of(local.keySet(), fees.keySet()).flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));",
-                        "top = given.stream().collect(Collectors.collectingAndThen(Collectors.toList(), all -> List.copyOf(all.subList(0, 1))));",
-                        "for (int i = 0; i < given.size(); i += 2) { pages.add(new Page(List.copyOf(given.subList(i, i + 2)))); }",
-                        "for (var entry : new TreeMap<>(groups).headMap(\"m\").entrySet()) { groups.put(entry.getKey() + 1, entry.getValue()); }",
-                        "groups.putAll(new TreeMap<>(groups).tailMap(\"m\")); groups.keySet().retainAll(local.keySet());",
-                        "groups.replaceAll((key, old) -> new TreeSet<>(local.headMap(key).keySet()));",
-                        "names = new TreeSet<>(groups.getOrDefault(\"all\", local.keySet()));"));
+        assertStarts(club(
+                "",
+                "names = Optional.of(local).map(Map::keySet).<Set<String>>map(TreeSet::new).orElseGet(TreeSet::new);",
+                "chosen = Optional.of(local.keySet()).map(view -> new TreeSet<>(view));",
+                "names = java.util.stream.Stream.of(local.keySet(), fees.keySet()).flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));",
+                "top = given.stream().collect(Collectors.collectingAndThen(Collectors.toList(), all -> List.copyOf(all.subList(0, 1))));",
+                "for (int i = 0; i < given.size(); i += 2) { pages.add(new Page(List.copyOf(given.subList(i, i + 2)))); }",
+                "for (var entry : new TreeMap<>(groups).headMap(\"m\").entrySet()) { groups.put(entry.getKey() + 1, entry.getValue()); }",
+                "groups.putAll(new TreeMap<>(groups).tailMap(\"m\")); groups.keySet().retainAll(local.keySet());",
+                "groups.replaceAll((key, old) -> new TreeSet<>(local.headMap(key).keySet()));",
+                "names = new TreeSet<>(groups.getOrDefault(\"all\", local.keySet()));"));
     }
 
     @Test
     void aValueWithAViewMayBeComparedOrPrinted() throws IOException {
-        assertStarts(
-                club(
-                        "",
-                        "if (!rounds.contains(new Round(local.keySet()))) { rounds.add(new Round(new TreeSet<>(given))); }",
-                        "rounds.remove(new Round(local.keySet()));",
-                        "if (new Round(local.keySet()).equals(rounds.getLast())) { rounds.clear(); }",
-                        "if (Objects.equals(rounds.getLast(), new Round(local.keySet()))) { rounds.clear(); }",
-                        "names.add(\"round \" + new Round(local.keySet()));",
-                        "org.slf4j.LoggerFactory.getLogger(\"club\").info(\"{}\", new Round(local.keySet()));"));
+        assertStarts(club(
+                "",
+                "if (!rounds.contains(new Round(local.keySet()))) { rounds.add(new Round(new TreeSet<>(given))); }",
+                "rounds.remove(new Round(local.keySet()));",
+                "if (new Round(local.keySet()).equals(rounds.getLast())) { rounds.clear(); }",
+                "if (Objects.equals(rounds.getLast(), new Round(local.keySet()))) { rounds.clear(); }",
+                "names.add(\"round \" + new Round(local.keySet()));",
+                "org.slf4j.LoggerFactory.getLogger(\"club\").info(\"{}\", new Round(local.keySet()));"));
     }
 
     @Test

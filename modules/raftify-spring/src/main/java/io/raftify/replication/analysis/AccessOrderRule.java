@@ -66,7 +66,8 @@ record AccessOrderRule(Reach reach) {
     private Stream<?> partsOf(Object value) {
         return switch (value) {
             case RangeMap<?, ?> _ -> Stream.empty();
-            case Map<?, ?> _ when isWrapper(value) ->
+            case Map<?, ?> _
+            when isWrapper(value) ->
                 Stream.concat(
                         Contents.behind(value, AccessOrderRule::isWrapper).stream(), Arrays.stream(Contents.of(value)));
             case Map<?, ?> _, Collection<?> _ -> Arrays.stream(Contents.of(value));

@@ -7,7 +7,6 @@ import io.raftify.asm.tree.FieldNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Entry.Kind;
 import io.raftify.replication.bytecode.Walk;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

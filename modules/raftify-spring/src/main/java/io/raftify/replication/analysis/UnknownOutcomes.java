@@ -64,7 +64,8 @@ final class UnknownOutcomes {
             return Stream.of(new Thrown(outer, failure));
         }
         return search.steps().stream()
-                .filter(step -> step.node() instanceof Body body && body.method().equals(method.node()))
+                .filter(step ->
+                        step.node() instanceof Body body && body.method().equals(method.node()))
                 .map(step -> new Thrown(callsAround(step.from()), failure));
     }
 
