@@ -2,10 +2,12 @@ package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.replication.bytecode.Classes;
+import io.raftify.replication.bytecode.Walk;
 import io.raftify.replication.types.ClassModel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Enumeration;
@@ -29,9 +31,7 @@ record QueryResultRule(Reach commands, Reach queries) {
         for (Application.Bean bean : commands.application().replicatedBeans()) {
             for (Method query : bean.queries()) {
                 ResolvableType result = ResolvableType.forMethodReturnType(query, bean.type());
-                Stream.concat(
-                                uncopiedIn(result, new HashSet<>()),
-                                Stream.of(result.toClass()).filter(declared -> returnsLambda(query)))
+                Stream.concat(uncopiedIn(result), Stream.of(result.toClass()).filter(declared -> returnsLambda(query)))
                         .findFirst()
                         .filter(type -> !isOnlyCalledByCommands(bean.type(), query))
                         .ifPresent(type -> new BeanMethod(bean.type(), query)
@@ -56,19 +56,22 @@ record QueryResultRule(Reach commands, Reach queries) {
                                 && !lambda.owner().startsWith("java/lang/invoke/"));
     }
 
-    /** The type itself, its elements, and its fields. */
-    private Stream<Class<?>> uncopiedIn(ResolvableType type, Set<java.lang.reflect.Type> seen) {
+    /** Searches the type itself, its elements, and its fields. */
+    private Stream<Class<?>> uncopiedIn(ResolvableType result) {
+        Set<Type> seen = new HashSet<>();
+        return Walk.stream(Stream.of(result), type -> seen.add(type.getType()) ? partsOf(type) : Stream.empty())
+                .<Class<?>>map(ResolvableType::toClass)
+                .filter(this::isUncopied);
+    }
+
+    private Stream<ResolvableType> partsOf(ResolvableType type) {
         Class<?> raw = type.toClass();
-        if (isUncopied(raw)) {
-            return Stream.of(raw);
-        }
-        if (!seen.add(type.getType()) || raw == Class.class) {
+        if (raw == Class.class) {
             return Stream.empty();
         }
         Stream<ResolvableType> elements =
                 type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
-        Stream<ResolvableType> fields = fieldsOf(raw).map(field -> ResolvableType.forField(field, type));
-        return Stream.concat(elements, fields).flatMap(part -> uncopiedIn(part, seen));
+        return Stream.concat(elements, fieldsOf(raw).map(field -> ResolvableType.forField(field, raw)));
     }
 
     /** The fields that a copy has. Constants and beans are shared, and a class's comparator only sorts what it is given. */
