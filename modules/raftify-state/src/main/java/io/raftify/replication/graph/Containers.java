@@ -3,7 +3,6 @@ package io.raftify.replication.graph;
 import io.raftify.replication.encoding.UnfitValueException;
 import io.raftify.replication.encoding.containers.Comparators;
 import io.raftify.replication.encoding.containers.ContainerKind;
-import io.raftify.replication.encoding.containers.FactoryKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,9 +22,6 @@ enum Containers {
 
     /** As what it is, unless it has a comparator. Releases below format level 4 read no more. */
     WITHOUT_COMPARATORS,
-
-    /** As what it is, but an unmodifiable one as a view. Releases below format level 5 read no more. */
-    WITHOUT_FACTORIES,
 
     /** As what it is. */
     EXACT,
@@ -72,10 +68,6 @@ enum Containers {
      * @throws UnfitValueException if it cannot be created again
      */
     int kindOf(Shape shape, Object container) {
-        FactoryKind factory = this == EXACT ? FactoryKind.of(container) : null;
-        if (factory != null) {
-            return factory.number();
-        }
         if (this != WITHOUT_COMPARATORS
                 && container.getClass() == LinkedCaseInsensitiveMap.class
                 && shape.raw() == Map.class) {

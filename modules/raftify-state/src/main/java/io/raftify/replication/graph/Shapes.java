@@ -46,7 +46,7 @@ final class Shapes {
     private volatile Supplier<Map<Integer, Comparator<?>>> comparators = Map::of;
     private int count;
     private boolean mayRefuse;
-    private volatile Containers containers = Containers.WITHOUT_FACTORIES;
+    private volatile Containers containers = Containers.EXACT;
     private final Map<Shape, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectWriter> exactWriters = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectReader> readers = new ConcurrentHashMap<>();
@@ -165,13 +165,7 @@ final class Shapes {
     }
 
     public void useFormatLevel(int level) {
-        if (FormatFeature.EXACT_UNMODIFIABLE_COLLECTIONS.isOn(level)) {
-            containers = Containers.EXACT;
-        } else if (FormatFeature.EXACT_OBJECTS.isOn(level)) {
-            containers = Containers.WITHOUT_FACTORIES;
-        } else {
-            containers = Containers.WITHOUT_COMPARATORS;
-        }
+        containers = FormatFeature.EXACT_OBJECTS.isOn(level) ? Containers.EXACT : Containers.WITHOUT_COMPARATORS;
     }
 
     /** Lets any container have a comparator that one of the classes declares, because commands move containers between objects. */
@@ -189,7 +183,7 @@ final class Shapes {
 
     /** Below format level 4 a rollback turns constants into copies, as it does on members of earlier releases. */
     public boolean rollbackKeepsConstants() {
-        return containers != Containers.WITHOUT_COMPARATORS;
+        return containers == Containers.EXACT;
     }
 
     /** What snapshots are known to lose. */
