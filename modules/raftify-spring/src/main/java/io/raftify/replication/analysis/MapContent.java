@@ -121,7 +121,7 @@ final class MapContent {
                 || (passesOld && lambdasOf(input).anyMatch(inputs::contains));
         return inputs.stream()
                 .filter(MapContent::isSum)
-                .anyMatch(sum -> sum instanceof Call function && function.isLater()
+                .anyMatch(sum -> (sum instanceof Call function && function.isLater())
                         ? passesOld
                         : sum.operands().stream().flatMap(this::inputsOf).anyMatch(isOld));
     }
