@@ -284,14 +284,18 @@ function showData(data) {
 
 async function update() {
   const content = byId('content');
+  const findings = byId('findings');
   try {
     const data = await getJson('?part=data');
+    if (paused) return;
     showData(data);
     if (content.hidden) pollTables(data.links);
     content.hidden = false;
-    content.className = '';
+    content.className = findings.className = '';
   } catch (failure) {
+    if (paused) return;
     content.className = 'stale';
+    findings.className = '';
     showVerdict('plain', 'Unknown');
     show('findings', findingCard({
       severity: 'critical',
@@ -304,6 +308,9 @@ async function update() {
 
 byId('pause').addEventListener('click', () => {
   paused = !paused;
-  show('pause', paused ? 'Paused: resume' : 'Pause');
+  show('pause', paused ? 'Resume' : 'Pause');
+  // The cluster can fail meanwhile, so the last verdict is not shown again. The next update replaces all this.
+  showVerdict('plain', paused ? 'Paused' : 'Loading');
+  byId('content').className = byId('findings').className = 'stale';
 });
 poll(POLL_MILLIS, update);
