@@ -190,9 +190,9 @@ class ListenerFindingsTests {
                 final AtomicLong sequence = new AtomicLong();
                 final String instance = UUID.randomUUID().toString();
                 @Async @EventListener void on(Sold event) { %s }
-                """;
+                """.formatted(code);
 
-        assertRefused(listeners(members.formatted(code)), "once for each member", "[REPEAT]");
+        assertRefused(listeners(members), "once for each member", "[REPEAT]");
     }
 
     private ApplicationContextRunner points(String command) throws IOException {

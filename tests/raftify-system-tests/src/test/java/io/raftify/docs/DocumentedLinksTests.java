@@ -94,10 +94,10 @@ class DocumentedLinksTests {
     }
 
     private static List<String> linksIn(Path directory) throws IOException {
-        if (Files.notExists(directory)) {
-            return List.of();
-        }
         List<String> links = new ArrayList<>();
+        if (Files.notExists(directory)) {
+            return links;
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 // This charset also reads a file that is no text.
