@@ -103,7 +103,7 @@ class OperatorMistakesTests {
             cluster.wipe("n2");
             cluster.start("n2");
             add(cluster, "n2").join();
-            assertThat(n1.node.warnings()).isEmpty();
+            assertThat(n1.node.warnings()).containsOnlyKeys("paused");
         }
     }
 
@@ -162,7 +162,7 @@ class OperatorMistakesTests {
             assertRejected(all.get(1), "Recovery rejected");
             assertRejected(all.get(2), "Recovery rejected");
             assertThat(cluster.member("n1").write("new")).isEqualTo(2);
-            assertThat(cluster.member("n1").node.warnings()).isEmpty();
+            assertThat(cluster.member("n1").node.warnings()).containsOnlyKeys("paused");
             assertThat(cluster.member("n2").node.warnings().get("restored")).contains("raftify recover");
             assertRejected(add(cluster, "n2"), "backup", "empty data directory");
         }
