@@ -78,13 +78,7 @@ final class VaryingKeys {
 
     /** The arguments of a method such as {@code String.format} are the elements of a new array. */
     private static Stream<SourceValue> partsOf(Site site) {
-        if (site.opcode() != Opcodes.ANEWARRAY) {
-            return site.operands().stream();
-        }
-        return site.code().sites().stream()
-                .filter(store -> store.opcode() == Opcodes.AASTORE)
-                .filter(store -> store.operand(2).insns.contains(site.instruction()))
-                .map(store -> store.operand(0));
+        return site.opcode() == Opcodes.ANEWARRAY ? Containers.storedIn(site) : site.operands().stream();
     }
 
     /** A constructor does not change an object from before the attempt, and a lazy getter assigns its field once. */
