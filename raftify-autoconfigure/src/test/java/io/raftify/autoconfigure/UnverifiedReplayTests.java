@@ -96,6 +96,44 @@ class UnverifiedReplayTests {
         }
     }
 
+    @Test
+    void memberWithoutARecordPrintsTheSameAcceptanceAsTheOthers() throws Exception {
+        try (Members members = members(3)) {
+            String lastAnswered = crashUnderLoad(members);
+            FileSystemUtils.deleteRecursively(directory.resolve("n3/replay"));
+
+            start(members, LargeAndCapping.class);
+            String acceptance = awaitAcceptance(members);
+            assertThat(ids)
+                    .allSatisfy(id -> assertThat(acceptanceOf(members, id)).isEqualTo(acceptance));
+            members.ids().forEach(members::stop);
+
+            start(members, LargeAndCapping.class, acceptance);
+            assertAvailable(members, lastAnswered, 100);
+        }
+    }
+
+    @Test
+    void forgottenAcceptanceCoversNoLaterCrashOnAMemberWithoutARecord() throws Exception {
+        try (Members members = members(3)) {
+            crashUnderLoad(members);
+            start(members, LargeAndCapping.class);
+            String acceptance = awaitAcceptance(members);
+            members.ids().forEach(members::stop);
+            start(members, Large.class, acceptance);
+            assertAvailable(members, "pen 1", 500);
+            String lastAnswered = crashWhileSetting(members);
+            // This member has crashed before it could store its record and a snapshot.
+            FileSystemUtils.deleteRecursively(directory.resolve("n3/replay"));
+            FileSystemUtils.deleteRecursively(directory.resolve("n3/snapshots"));
+
+            start(members, LargeAndCapping.class, acceptance);
+
+            assertServesNothing(members, lastAnswered);
+            assertThat(awaitAcceptance(members)).isNotEqualTo(acceptance);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void trustEndsTheWait(int size) throws Exception {
