@@ -22,6 +22,7 @@
     <module>modulith</module>
     <module>opentelemetry</module>
     <module>security</module>
+    <module>servlet</module>
     <module>spring-cloud</module>
   </modules>
   <dependencies>

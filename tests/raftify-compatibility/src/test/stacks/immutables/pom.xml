@@ -11,7 +11,7 @@
     <dependency>
       <groupId>org.immutables</groupId>
       <artifactId>value</artifactId>
-      <version>2.12.2</version>
+      <version>2.12.3</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -20,6 +20,10 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-servlet-jakarta</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <sourceDirectory>../counter</sourceDirectory>

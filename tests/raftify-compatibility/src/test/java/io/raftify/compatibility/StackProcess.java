@@ -32,7 +32,13 @@ final class StackProcess implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         this.name = name;
         this.process = new ChildProcess(Workspace.newLog(name), TIMEOUT);
-        arguments.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + webPort));
+        // An argument can override a system property.
+        jvmOptions.add("-Dserver.address=127.0.0.1");
+        arguments.add("--server.port=" + webPort);
+    }
+
+    int webPort() {
+        return webPort;
     }
 
     /** Makes the processes the members of one cluster. */

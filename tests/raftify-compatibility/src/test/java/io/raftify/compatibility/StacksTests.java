@@ -1,9 +1,13 @@
 package io.raftify.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.InsecureChannelCredentials;
+import io.raftify.client.RaftClient;
 import io.raftify.member.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +38,8 @@ import org.springframework.util.StringUtils;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Runs a shell script")
 class StacksTests {
 
-    private static final String OPEN_SERVICE = "Anybody who can reach";
+    private static final String SERVICE = "--raftify.service.enabled=true";
+    private static final String HTTP_2 = "--server.http2.enabled=true";
     private static final String UNSAFE_REFRESH = "reads a setting that Spring Cloud can refresh";
     private static final String WARN = "raftify.determinism.check=warn";
     private static final String REFRESHED = "A refresh has changed the settings";
@@ -66,23 +71,58 @@ class StacksTests {
     }
 
     @Test
-    void serviceThatSpringSecurityDoesNotCoverIsNamedUntilItIsClosed() throws Exception {
+    void serviceBesideSpringSecurityRefusesAnonymousCallsUntilItIsOpened() throws Exception {
+        int port = FreePorts.find(1).get(0);
         StackProcess member = cluster(1).get(0);
-        member.with(
-                "--raftify.service.enabled=true",
-                "--spring.grpc.server.port=0",
-                "--raftify.service.allow-anonymous=true");
+        member.with(SERVICE, "--spring.grpc.server.servlet.enabled=false", "--spring.grpc.server.port=" + port);
 
         member.start(Stacks.jarOf("security"));
         member.awaitResult();
         assertThat(member.http().send("GET", "/").statusCode()).isEqualTo(401);
-        assertThat(member.output()).containsOnlyOnce(OPEN_SERVICE);
+        String refusal = catchException(() -> addAnonymously(port)).getMessage();
 
-        String advice = find("on this host, set (\\S+)\\. ", member.output());
         member.stopGracefully();
-        member.start(Stacks.jarOf("security"), "--" + advice);
+        member.start(Stacks.jarOf("security"), "--" + find("protects the port, set (\\S+) there", refusal));
         assertThat(member.awaitResult()).isEqualTo("2");
-        assertThat(member.output()).doesNotContain(OPEN_SERVICE);
+        assertThat(addAnonymously(port)).isEqualTo("3");
+        assertThat(member.http().send("GET", "/").statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void servletBesideSpringSecurityRefusesAnonymousCalls() throws Exception {
+        StackProcess member = cluster(1).get(0);
+        member.with(SERVICE, HTTP_2);
+
+        member.start(Stacks.jarOf("security"));
+        member.awaitResult();
+        assertThatException()
+                .isThrownBy(() -> addAnonymously(member.webPort()))
+                .withMessageContaining("UNAUTHENTICATED");
+
+        member.stopGracefully();
+        member.start(Stacks.jarOf("security"));
+        assertThat(member.awaitResult()).isEqualTo("2");
+    }
+
+    @Test
+    void servletThatIsOpenToOtherHostsFailsTheStartUntilItIsClosed() throws Exception {
+        StackProcess member = cluster(1).get(0);
+        member.with(SERVICE, HTTP_2);
+
+        member.start(Stacks.jarOf("servlet"), "--server.address=0.0.0.0");
+        assertThat(member.awaitExit()).isNotZero();
+        assertThat(member.output()).contains("Anybody who can reach the web server");
+
+        member.start(Stacks.jarOf("servlet"), "--" + find("on this host, set (\\S+)\\. ", member.output()));
+        assertThat(member.awaitResult()).isEqualTo("1");
+        assertThat(addAnonymously(member.webPort())).isEqualTo("2");
+    }
+
+    private static String addAnonymously(int port) {
+        try (RaftClient client = new RaftClient(
+                List.of("127.0.0.1:" + port), InsecureChannelCredentials.create(), StackProcess.TIMEOUT)) {
+            return client.call("counter.add", "[]");
+        }
     }
 
     @Test
