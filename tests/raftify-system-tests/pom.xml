@@ -114,7 +114,7 @@
           <systemPropertyVariables>
             <sample.jar>${project.basedir}/../../sample-app/target/sample-app.jar</sample.jar>
             <sample.work>${project.build.directory}/drills</sample.work>
-            <raftify.program>${project.basedir}/../../raftify-cli/raftify</raftify.program>
+            <sample.cli>${project.basedir}/../../raftify-cli/raftify</sample.cli>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -71,6 +71,6 @@ drill() {
   build tests/raftify-system-tests -DskipTests
   exec "$java" -Dloader.path="$root/tests/raftify-system-tests/target/test-classes,$root/modules/raftify-core/target/test-classes" \
     -Dloader.main=io.raftify.sample.drill.Drill \
-    -Dsample.jar="$jar" -Dsample.work="$here/target/drills" -Draftify.program="$root/raftify-cli/raftify" \
+    -Dsample.jar="$jar" -Dsample.work="$here/target/drills" -Dsample.cli="$root/raftify-cli/raftify" \
     -cp "$jar" org.springframework.boot.loader.launch.PropertiesLauncher "$@"
 }

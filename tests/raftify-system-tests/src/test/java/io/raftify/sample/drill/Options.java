@@ -61,7 +61,7 @@ record Options(
                 Path.of(text(given, "work", System.getProperty("sample.work", "target/drills")))
                         .toAbsolutePath()
                         .resolve(drill),
-                Path.of(System.getProperty("raftify.program", "../../raftify-cli/raftify"))
+                Path.of(System.getProperty("sample.cli", "../../raftify-cli/raftify"))
                         .toAbsolutePath(),
                 List.of(text(given, "jvm-options", jvmOptions).split(" ")),
                 strict);
