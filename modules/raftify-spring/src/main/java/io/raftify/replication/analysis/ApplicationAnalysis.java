@@ -149,7 +149,7 @@ public final class ApplicationAnalysis {
             }
             addFindings(() -> new RepeatRule(commands).check());
             addFindings(() -> new ViewRule(commands).check());
-            addFindings(() -> new AccessOrderRule(commands).check());
+            addFindings(() -> new InitialValueRule(commands).check());
             addFindings(() -> new QueryResultRule(commands, queries).check());
             addFindings(() -> new ListenerRule(commands).check(beyond));
             addFindings(() -> new CallerRule(commands).check(ownForm));

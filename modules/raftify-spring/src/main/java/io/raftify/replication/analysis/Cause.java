@@ -193,6 +193,11 @@ enum Cause {
             "uses a map in the order of access",
             "a query reorders the map on one member only.",
             "Use the order of insertion, and let a command remove a key and put it again."),
+    WEAK_OR_IDENTITY_MAP(
+            Kind.IDENTITY,
+            "uses a WeakHashMap or an IdentityHashMap",
+            "such a map loses its keys to the garbage collector, or compares them by identity, so members would differ.",
+            "Use a HashMap."),
     VALUE_IDENTITY(
             Kind.IDENTITY,
             "compares a value with ==",

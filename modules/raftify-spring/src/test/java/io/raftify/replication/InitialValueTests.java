@@ -9,12 +9,14 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** The initial value of a field has a map that a query would reorder, behind a wrapper or inside another object. */
+/** The initial value of a field has a map that would differ between members, behind a wrapper or inside another object. */
 @Tag("extended")
 @NullMarked
-class AccessOrderTests {
+class InitialValueTests {
 
     private static final String SOURCE = """
             public static class Lru extends LinkedHashMap<String, Long> {
@@ -43,9 +45,32 @@ class AccessOrderTests {
             }
             """;
 
+    private static final String WRAPPED = """
+            public static class Index extends MAP<String, Long> {}
+            public static class Shelf {
+                Set<String> titles = Collections.unmodifiableSet(new MAP<String, Long>().keySet());
+            }
+            public static class Cache {
+                @ReplicatedState final Map<String, Long> locked = Collections.synchronizedMap(new MAP<>());
+                @ReplicatedState final Map<String, Long> checked = Collections.checkedMap(new MAP<>(), String.class, Long.class);
+                @ReplicatedState Map<String, Long> fixed = Collections.unmodifiableMap(new MAP<>(Map.of("a", 1L)));
+                @ReplicatedState final Map<String, Long> subclass = Collections.synchronizedMap(new Index());
+                @ReplicatedState final Set<String> keys = Collections.newSetFromMap(new MAP<>());
+                @ReplicatedState final Set<String> twice = Collections.synchronizedSet(Collections.newSetFromMap(new MAP<>()));
+                @ReplicatedState List<Map<String, Long>> nested = List.of(Collections.unmodifiableMap(new MAP<>()));
+                @ReplicatedState Shelf shelf = new Shelf();
+                @ReplicatedCommand("put") public int put(String key) {
+                    Set<String> local = Collections.newSetFromMap(new IdentityHashMap<>());
+                    local.add(key);
+                    locked.put(key, 1L);
+                    return local.size();
+                }
+            }
+            """;
+
     private final Path directory;
 
-    AccessOrderTests(@TempDir Path directory) {
+    InitialValueTests(@TempDir Path directory) {
         this.directory = directory;
     }
 
@@ -71,6 +96,31 @@ class AccessOrderTests {
     @Test
     void aMapInTheOrderOfInsertionStarts() throws IOException {
         assertStarts(cache(false, ""));
+    }
+
+    private ApplicationContextRunner wrapped(String map) throws IOException {
+        return new CheckedApp(directory, WRAPPED.replace("MAP", map)).context("Cache");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WeakHashMap", "IdentityHashMap"})
+    void aWeakOrIdentityMapBehindAWrapperFailsTheStart(String map) throws IOException {
+        assertRefused(
+                wrapped(map),
+                "uses a WeakHashMap or an IdentityHashMap",
+                "Cache.locked",
+                "Cache.checked",
+                "Cache.fixed",
+                "Cache.subclass",
+                "Cache.keys",
+                "Cache.twice",
+                "Cache.nested",
+                "Cache.shelf");
+    }
+
+    @Test
+    void aPlainMapBehindAWrapperStarts() throws IOException {
+        assertStarts(wrapped("HashMap"));
     }
 
     @Test
