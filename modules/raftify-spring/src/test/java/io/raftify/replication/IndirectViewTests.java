@@ -69,11 +69,22 @@ class IndirectViewTests {
                     @ReplicatedState final List<Round> rounds = new ArrayList<>();
                     @ReplicatedState final List<Copy> copies = new ArrayList<>();
                     @ReplicatedState final List<Page> pages = new ArrayList<>();
+                    @ReplicatedState Map<Set<String>, Long> votes = new LinkedHashMap<>();
+                    @ReplicatedState Set<Set<String>> parties = new LinkedHashSet<>();
+                    @ReplicatedState final Map<String, Map<Set<String>, Long>> polls = new TreeMap<>();
+                    @ReplicatedState final Set<String> guests = new TreeSet<>();
                     static <T> T same(T value) { return value; }
                     %s
                 }
                 """.formatted(commands);
-        return new CheckedApp(directory, source.replace("Collectors.", "java.util.stream.Collectors.")).context("Club");
+        return app(source).context("Club");
+    }
+
+    private CheckedApp app(String source) throws IOException {
+        return new CheckedApp(
+                directory,
+                source.replace("Collectors.", "java.util.stream.Collectors.")
+                        .replaceAll("\\b(Sets|Maps|Lists|Collections2)\\.", "com.google.common.collect.$0"));
     }
 
     private static String nameOf(int command) {
@@ -125,6 +136,74 @@ class IndirectViewTests {
                 "team = new Team(fees.keySet());",
                 "groups.put(\"all\", fees.keySet());",
                 "rounds.add(new Round(Collections.unmodifiableSet(fees.keySet())));");
+    }
+
+    @Test
+    void aViewAsAKeyOrInASetFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "stores a view of",
+                "votes.put(Collections.unmodifiableSet(guests), 1L);",
+                "votes.merge(fees.keySet(), 1L, Long::sum);",
+                "votes.computeIfAbsent(sorted.headSet(\"m\"), key -> 1L);",
+                "votes.putAll(Map.of(local.keySet(), 1L));",
+                "polls.computeIfAbsent(\"a\", key -> new LinkedHashMap<>()).put(local.keySet(), 1L);",
+                "Map<Set<String>, Long> all = new LinkedHashMap<>(); all.put(local.keySet(), 1L); votes = all;",
+                "Map<Set<String>, Long> all = new LinkedHashMap<>(); all.put(local.keySet(), 1L); votes.putAll(all);",
+                "Map<Set<String>, Long> all = new LinkedHashMap<>(); all.put(local.keySet(), 1L); parties.addAll(all.keySet());",
+                "votes = given.stream().collect(Collectors.toMap(name -> local.headMap(name).keySet(), name -> 1L, Long::sum, LinkedHashMap::new));",
+                "votes = given.stream().collect(Collectors.groupingBy(name -> local.headMap(name).keySet(), LinkedHashMap::new, Collectors.counting()));",
+                "parties.add(Collections.unmodifiableSet(guests));",
+                "parties = Set.of(local.keySet());");
+    }
+
+    @Test
+    void aViewMayLookUpAKey() throws IOException {
+        assertStarts(
+                club(
+                        "",
+                        "votes.put(new TreeSet<>(fees.keySet()), votes.getOrDefault(fees.keySet(), 0L) + 1);",
+                        "votes.replace(fees.keySet(), 1L); votes.computeIfPresent(fees.keySet(), (key, old) -> old + 1);",
+                        "votes.remove(fees.keySet()); parties.remove(fees.keySet());",
+                        "Map<Set<String>, Set<String>> all = new LinkedHashMap<>(); all.put(local.keySet(), new TreeSet<>(given)); names = all.get(local.keySet()); parties.addAll(all.values());"));
+    }
+
+    @Test
+    void aLibrarysViewOfTheStateFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "view of a field of the state",
+                "names = Sets.union(guests, local.keySet());",
+                "names = Sets.difference(local.keySet(), guests);",
+                "team = new Team(Sets.intersection(local.keySet(), fees.keySet()));",
+                "groups.put(\"all\", Sets.symmetricDifference(Sets.union(local.keySet(), guests), local.keySet()));",
+                "parties.add(Collections.unmodifiableSet(Sets.union(local.keySet(), guests)));");
+    }
+
+    /** A snapshot would be loaded into such a view, and thereby into its original. */
+    @Test
+    void aLibrarysViewAsAnInitialValueFailsTheStart() throws IOException {
+        String source = """
+                public static class Club {
+                    @ReplicatedState final Map<String, Long> fees = new LinkedHashMap<>();
+                    @ReplicatedState final List<String> names = new ArrayList<>();
+                    @ReplicatedState final Map<String, Long> some = Maps.filterKeys(fees, name -> name.startsWith("a"));
+                    @ReplicatedState final List<Integer> lengths = Lists.transform(names, String::length);
+                    @ReplicatedState final Collection<String> empty = Collections2.filter(names, String::isEmpty);
+                    @ReplicatedCommand("add") public void add(String name) { fees.put(name, 1L); names.add(name); }
+                }
+                """;
+        assertThat(findings(app(source).context("Club")))
+                .contains("view of a field of the state", "Club.some", "Club.lengths", "Club.empty");
+    }
+
+    @Test
+    void aLibrarysViewThatIsCopiedOrOwnsItsOriginalStarts() throws IOException {
+        assertStarts(club(
+                "",
+                "names = Sets.union(guests, local.keySet()).immutableCopy();",
+                "team = new Team(new TreeSet<>(Sets.difference(guests, local.keySet())));",
+                "groups.put(\"all\", Sets.union(new TreeSet<>(guests), local.keySet()));",
+                "guests.addAll(Maps.filterKeys(fees, given::contains).keySet());",
+                "top = List.copyOf(Lists.transform(rounds, round -> \"round\"));"));
     }
 
     @Test

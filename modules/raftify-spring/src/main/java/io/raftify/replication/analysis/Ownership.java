@@ -23,7 +23,7 @@ import org.springframework.util.ReflectionUtils;
 final class Ownership {
 
     /** In a path, the content of a collection, array, stream or {@code Optional}. */
-    private static final String ELEMENT = "[]";
+    static final String ELEMENT = "[]";
 
     private static final int MAX_PATH = 4;
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
@@ -35,6 +36,13 @@ final class StoredViews {
             Pattern.compile("java/util/stream/Collectors (to\\w*Map|groupingBy\\w*|partitioningBy)\\(");
     private static final Pattern INSERTS =
             Pattern.compile("java/util/\\S+ (add|put|offer|push|set\\(|replace|merge|compute)");
+
+    private static final Pattern INSERTS_KEY =
+            Pattern.compile("java/util/\\S+ (put|putIfAbsent|merge|compute|computeIfAbsent)\\(");
+    private static final Pattern GETS_KEYS = Pattern.compile("java/util/\\S+ (\\w+K|k)eySet\\(");
+
+    /** In a path, the keys of a map. They are apart from its values, because a lookup returns no key. */
+    private static final String KEY = "[key]";
 
     /** These compare or print their operands, and keep none. */
     private static final Pattern KEEPS_NOTHING = Pattern.compile("\\S+ (equals|hashCode|toString)\\(|\\S+/(Log|Logger) "
@@ -67,13 +75,20 @@ final class StoredViews {
     private static Stream<List<String>> pathsIn(ResolvableType type, List<String> path) {
         Class<?> raw = type.toClass();
         boolean fits = raw == Object.class || Iterable.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw);
-        Stream<ResolvableType> parts = type.isArray()
-                ? Stream.of(type.getComponentType())
-                : Stream.of(type.getGenerics()).filter(part -> raw.getName().startsWith("java."));
+        List<ResolvableType> parts = type.isArray()
+                ? List.of(type.getComponentType())
+                : raw.getName().startsWith("java.") ? List.of(type.getGenerics()) : List.of();
         return Stream.concat(
                 fits ? Stream.of(path) : Stream.empty(),
-                parts.filter(part -> path.size() < MAX_NESTING)
-                        .flatMap(part -> pathsIn(part, Ownership.fromContainer(path))));
+                IntStream.range(0, path.size() < MAX_NESTING ? parts.size() : 0)
+                        .boxed()
+                        .flatMap(i -> pathsIn(
+                                parts.get(i),
+                                append(path, i == 0 && Map.class.isAssignableFrom(raw) ? KEY : Ownership.ELEMENT))));
+    }
+
+    private static List<String> append(List<String> path, String part) {
+        return Stream.concat(path.stream(), Stream.of(part)).toList();
     }
 
     /** The steps whose site is a call that creates a view, which the field then holds at that path. */
@@ -127,8 +142,13 @@ final class StoredViews {
                 trace.add(call.arguments().getLast(), path, step.calls());
             }
             if (!path.isEmpty() && (call.is(MAPS) || call.is(COLLECTS_BY_KEY))) {
-                List<SourceValue> functions = call.is(MAPS) ? call.passed() : withoutKey(call.passed());
+                List<SourceValue> functions = call.is(MAPS)
+                        ? call.passed()
+                        : path.getFirst().equals(KEY) ? call.passed().subList(0, 1) : withoutKey(call.passed());
                 functions.forEach(function -> trace.add(function, Trace.rest(path), step.calls()));
+            }
+            if (!path.isEmpty() && call.is(GETS_KEYS)) {
+                trace.add(call.receiver(), Trace.prepend(KEY, Trace.rest(path)), step.calls());
             }
         }
     }
@@ -148,9 +168,8 @@ final class StoredViews {
         for (Insertion insertion : insertions.get().getOrDefault(container, List.of())) {
             int length = insertion.path().size();
             if (length <= path.size() && path.subList(0, length).equals(insertion.path())) {
-                List<String> inElement = path.subList(length, path.size());
                 trace.add(
-                        insertion.value(), insertion.all() ? Ownership.fromContainer(inElement) : inElement, List.of());
+                        insertion.value(), path.subList(insertion.all() ? length - 1 : length, path.size()), List.of());
             }
         }
     }
@@ -159,22 +178,27 @@ final class StoredViews {
         MultiValueMap<Object, Insertion> found = new LinkedMultiValueMap<>();
         reach.sites().forEach(site -> {
             if (site.opcode() == Opcodes.AASTORE) {
-                note(site.operand(2), List.of(site.operand(0)), false, found);
+                note(site.operand(2), Map.of(Ownership.ELEMENT, List.of(site.operand(0))), false, found);
             } else if (site instanceof Call call && call.is(INSERTS) && !call.isStatic()) {
                 boolean all = call.name().equals("addAll") || call.name().equals("putAll");
-                note(call.receiver(), withoutKey(call.passed()), all, found);
+                List<SourceValue> passed = call.passed();
+                boolean addsKeys = call.name().equals("putAll") || (call.is(INSERTS_KEY) && passed.size() > 1);
+                List<SourceValue> keys = addsKeys ? passed.subList(0, 1) : List.of();
+                note(call.receiver(), Map.of(Ownership.ELEMENT, withoutKey(passed), KEY, keys), all, found);
             }
         });
         return found;
     }
 
+    /** @param values by the part of the container that they become */
     private void note(
-            SourceValue container, List<SourceValue> values, boolean all, MultiValueMap<Object, Insertion> found) {
-        List<String> element = Ownership.fromContainer(List.of());
+            SourceValue container,
+            Map<String, List<SourceValue>> values,
+            boolean all,
+            MultiValueMap<Object, Insertion> found) {
         Ownership.walk(reach, new Trace(reach, container), reach.state()::contains, step -> {
-            List<String> path =
-                    Stream.concat(step.path().stream(), element.stream()).toList();
-            values.forEach(value -> found.add(keyOf(step.site()), new Insertion(path, value, all)));
+            values.forEach((part, inserted) -> inserted.forEach(value ->
+                    found.add(keyOf(step.site()), new Insertion(append(step.path(), part), value, all))));
             return true;
         });
     }

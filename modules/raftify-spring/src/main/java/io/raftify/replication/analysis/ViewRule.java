@@ -93,18 +93,22 @@ record ViewRule(Reach reach) {
     private Optional<Finding.Problem> problemWith(Step view, Field field) {
         Call creation = (Call) view.site();
         Trace trace = new Trace(reach, new SourceValue(1));
-        trace.add(creation.arguments().getFirst(), List.of(), view.calls());
+        addOriginals(trace, view);
         List<Field> originals = new ArrayList<>();
         boolean modifiable = creation.isLater();
         for (Step step = trace.next(); step != null; step = trace.next()) {
             Optional<Field> stored = storedFieldAt(step.site()).findFirst();
             if (stored.isPresent()) {
                 originals.add(stored.get());
+            } else if (creation.is(Views.OF_ARGUMENTS)
+                    && step.site() instanceof Call inner
+                    && inner.is(Views.OF_ARGUMENTS)) {
+                addOriginals(trace, step);
             } else {
                 modifiable |= followToModifiable(trace, step);
             }
         }
-        if (creation.is(Views.UNMODIFIABLE)) {
+        if (creation.is(Views.OF_ARGUMENTS)) {
             // Any other field may hand its collection over to the view, which only wrappedBy can tell.
             return originals.stream()
                     .filter(original -> reach.state().contains(original)
@@ -120,11 +124,15 @@ record ViewRule(Reach reach) {
                 : Optional.empty();
     }
 
+    private static void addOriginals(Trace trace, Step view) {
+        Views.originalsOf((Call) view.site()).forEach(original -> trace.add(original, List.of(), view.calls()));
+    }
+
     /** Continues the trace of a collection. Returns whether it ends here at one that may be modifiable. */
     private boolean followToModifiable(Trace trace, Step step) {
         Site site = step.site();
         if (site instanceof Call call) {
-            if (call.is(CREATES_UNMODIFIABLE) || call.is(Views.UNMODIFIABLE)) {
+            if (call.is(CREATES_UNMODIFIABLE) || call.is(Views.OF_ARGUMENTS)) {
                 return false;
             }
             if (!call.isLater() && (call.is(Views.OF_RECEIVER) || call.is(COLLECTS))) {
@@ -157,8 +165,9 @@ record ViewRule(Reach reach) {
     /** An unmodifiable view is stored like a copy, which is right if nothing else has the original. */
     private Stream<Field> wrappedBy(Site assignment, Field field) {
         return valuesBehind(assignment.operand(0), call -> false)
-                .filter(source -> source instanceof Call call && call.is(Views.UNMODIFIABLE))
-                .flatMap(view -> valuesBehind(((Call) view).arguments().get(0), call -> call.is(Views.OF_RECEIVER)))
+                .filter(source -> source instanceof Call call && call.is(Views.OF_ARGUMENTS))
+                .flatMap(view -> Views.originalsOf((Call) view).stream())
+                .flatMap(wrapped -> valuesBehind(wrapped, call -> Views.isCreatedBy(call.key())))
                 .flatMap(wrapped -> holdersOf(wrapped, assignment.code()))
                 .filter(original -> !original.equals(field) && !isReplacedAfter(assignment, original));
     }
@@ -170,7 +179,7 @@ record ViewRule(Reach reach) {
         for (Trace.Step step = trace.next(); step != null; step = trace.next()) {
             sites.add(step.site());
             if (step.site() instanceof Call call && through.test(call)) {
-                trace.add(call.arguments().get(0), List.of(), step.calls());
+                addOriginals(trace, step);
             }
         }
         return sites.stream();

@@ -1,5 +1,7 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.asm.tree.analysis.SourceValue;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,14 +17,26 @@ final class Views {
             "java/util/\\S+ (" + OF_WHOLE
                     + "|navigableKeySet|(sub|head|tail|descending)\\w+)\\(.*\\)Ljava/util/\\S*(Collection|List|Set|SetView|Deque|Map);");
 
-    /** The calls that wrap their argument. A snapshot stores their result like a copy. */
-    static final Pattern UNMODIFIABLE = Pattern.compile(
-            "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable");
+    /**
+     * The calls whose result shows their arguments. A snapshot stores an unmodifiable result like a copy. It refuses a modifiable one, or
+     * fills it in place if a field begins with it.
+     */
+    static final Pattern OF_ARGUMENTS = Pattern.compile(
+            "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable"
+                    + "|com/google/common/collect/(Sets (union|intersection|difference|symmetricDifference)"
+                    + "|(Collections2|Lists|Maps|Sets) (filter|transform|asMap|reverse|partition))");
 
     private Views() {}
 
     static boolean isCreatedBy(String call) {
         return OF_RECEIVER.matcher(call).lookingAt()
-                || UNMODIFIABLE.matcher(call).lookingAt();
+                || OF_ARGUMENTS.matcher(call).lookingAt();
+    }
+
+    /** The operands that the view may show, given the call that creates it. */
+    static List<SourceValue> originalsOf(Call creation) {
+        return creation.is(OF_ARGUMENTS)
+                ? creation.arguments()
+                : List.of(creation.arguments().getFirst());
     }
 }
