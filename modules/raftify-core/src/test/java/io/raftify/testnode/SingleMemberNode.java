@@ -304,6 +304,7 @@ public final class SingleMemberNode extends LoneNode {
     public byte[] writeSnapshot() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
+            stateMachine.useFormatLevel(formatLevel);
             stateMachine.snapshot().writeTo(out);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

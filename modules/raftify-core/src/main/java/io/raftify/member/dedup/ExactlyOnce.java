@@ -116,6 +116,10 @@ public final class ExactlyOnce {
                 entry.getPriority() && !entry.hasCommand() && !entry.getNote().isEmpty();
         Referee.of(stateMachine).applying(logged(entry, index, term));
         format.apply(index, entry);
+        if (format.current() >= FormatLevel.LOWEST) {
+            // A snapshot can follow a raise before any command does.
+            reportLevel();
+        }
         if (keyed instanceof KeyedOutcomes inHeap && FormatFeature.KEYS_ON_DISK.isOn(format.current())) {
             keyed = StoredKeys.takeOver(
                     inHeap, tables, entry.getTablesInHeap() ? KeyPolicy.HEAP_DEFAULT : KeyPolicy.DEFAULT);
@@ -241,12 +245,16 @@ public final class ExactlyOnce {
     }
 
     private Outcome run(long index, long term, long now, CommandId id, Entry entry) {
+        reportLevel();
+        ranCommand = true;
+        return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
+    }
+
+    private void reportLevel() {
         if (reportedLevel != format.current()) {
             reportedLevel = format.current();
             stateMachine.useFormatLevel(reportedLevel);
         }
-        ranCommand = true;
-        return Outcome.result(stateMachine.apply(command(index, term, now, id, entry)));
     }
 
     /** Drops the results that sessions keep for retries. Members need not agree on that; see {@link Sessions}. */
@@ -282,6 +290,8 @@ public final class ExactlyOnce {
     /** Replaces all by what {@link #snapshot} wrote, or changes nothing of it. */
     public void restore(StoredSnapshot snapshot) throws IOException {
         format.restore(snapshot, content -> restoreContent(content, snapshot.tables(), snapshot.peerTables()));
+        // The state machine may have taken the level of the snapshot.
+        reportedLevel = 0;
     }
 
     private void restoreContent(StoredSnapshot snapshot, @Nullable StateTables ofSnapshot, @Nullable PeerTables ofPeer)

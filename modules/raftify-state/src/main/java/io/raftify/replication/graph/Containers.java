@@ -23,6 +23,9 @@ enum Containers {
     /** As what it is, unless it has a comparator. Releases below format level 4 read no more. */
     WITHOUT_COMPARATORS,
 
+    /** As what it is, but an unmodifiable one as a view. Releases below format level 5 read no more. */
+    WITHOUT_FACTORIES,
+
     /** As what it is. */
     EXACT,
 
@@ -68,6 +71,10 @@ enum Containers {
      * @throws UnfitValueException if it cannot be created again
      */
     int kindOf(Shape shape, Object container) {
+        FactoryKind factory = this == EXACT ? FactoryKind.of(container) : null;
+        if (factory != null) {
+            return factory.number();
+        }
         if (this != WITHOUT_COMPARATORS
                 && container.getClass() == LinkedCaseInsensitiveMap.class
                 && shape.raw() == Map.class) {

@@ -140,7 +140,7 @@ final class GraphIndex {
         }
         ContainerKind container = null;
         if (kind.mayStay()) {
-            container = ContainerKind.numbered(number(in));
+            container = FactoryKind.containerNumbered(number(in));
             number(in);
         }
         int places = number(in, Integer.MAX_VALUE);

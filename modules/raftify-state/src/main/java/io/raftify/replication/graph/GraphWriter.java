@@ -37,7 +37,7 @@ import tools.jackson.core.exc.JacksonIOException;
  * </pre>
  *
  * <p>A class without objects is listed without parts. The record of a constant or of its part has a {@linkplain ConstantTags tag}, and the kind of
- * a container may include its {@linkplain Orders comparator}.
+ * a container may include its {@linkplain Orders comparator}. From format level 5 on, the kind may be a {@link FactoryKind}.
  *
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
  * is created empty before and filled later. No object stands inside another one, so that a graph may be as deep as it likes.

@@ -25,7 +25,7 @@ record Head(int kind, int start, int count) {
 
     /** Null if the kind is none that this version can create. */
     @Nullable ContainerKind container() {
-        return ContainerKind.numbered(kind & ((1 << Orders.KIND_BITS) - 1));
+        return FactoryKind.containerNumbered(kind & ((1 << Orders.KIND_BITS) - 1));
     }
 
     /** The number of the container's comparator; 0 if it has none. */

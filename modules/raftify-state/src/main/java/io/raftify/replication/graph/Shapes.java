@@ -46,7 +46,7 @@ final class Shapes {
     private volatile Supplier<Map<Integer, Comparator<?>>> comparators = Map::of;
     private int count;
     private boolean mayRefuse;
-    private volatile Containers containers = Containers.EXACT;
+    private volatile Containers containers = Containers.WITHOUT_FACTORIES;
     private final Map<Shape, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectWriter> exactWriters = new ConcurrentHashMap<>();
     private final Map<Shape, ObjectReader> readers = new ConcurrentHashMap<>();
@@ -159,13 +159,20 @@ final class Shapes {
             default -> false;
         };
     }
-    /** How the containers of the state are captured. Until a command tells the format level, the state is as it was restored. */
+
+    /** How the containers of the state are captured. Until the format level is known, they are captured as at level 4. */
     public Containers containers() {
         return containers;
     }
 
     public void useFormatLevel(int level) {
-        containers = FormatFeature.EXACT_OBJECTS.isOn(level) ? Containers.EXACT : Containers.WITHOUT_COMPARATORS;
+        if (FormatFeature.EXACT_UNMODIFIABLE_COLLECTIONS.isOn(level)) {
+            containers = Containers.EXACT;
+        } else if (FormatFeature.EXACT_OBJECTS.isOn(level)) {
+            containers = Containers.WITHOUT_FACTORIES;
+        } else {
+            containers = Containers.WITHOUT_COMPARATORS;
+        }
     }
 
     /** Lets any container have a comparator that one of the classes declares, because commands move containers between objects. */
@@ -183,7 +190,7 @@ final class Shapes {
 
     /** Below format level 4 a rollback turns constants into copies, as it does on members of earlier releases. */
     public boolean rollbackKeepsConstants() {
-        return containers == Containers.EXACT;
+        return containers != Containers.WITHOUT_COMPARATORS;
     }
 
     /** What snapshots are known to lose. */
