@@ -60,6 +60,15 @@ class WallsTest {
             .because("the engine, the log and the network can be replaced without a user's noticing");
 
     @ArchTest
+    static final ArchRule seamUsesOnlyTheApi = noClasses()
+            .that()
+            .resideInAPackage("io.raftify.seam..")
+            .should()
+            .dependOnClassesThat()
+            .resideOutsideOfPackages("java..", "io.raftify.seam..", "io.raftify.node..", "org.jspecify..")
+            .because("the Spring modules see a member through it, and must see nothing behind it");
+
+    @ArchTest
     static final ArchRule the_engine_is_driven_from_one_room = noClasses()
             .that()
             .resideInAPackage("io.raftify..")
@@ -129,7 +138,7 @@ class WallsTest {
             .resideInAnyPackage("io.raftify.storage..", "io.raftify.transport..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.raftify.engine..", "io.raftify.member..");
+            .resideInAnyPackage("io.raftify.engine..", "io.raftify.member..", "io.raftify.seam..");
 
     @ArchTest
     static final ArchRule storage_does_not_know_transport = noClasses()

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.actuate.Readiness;
 import io.raftify.autoconfigure.Booking.Snapshots;
-import io.raftify.node.Referee;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.seam.Referee;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -32,7 +32,7 @@ public interface StoredSnapshot {
     }
 
     /**
-     * For a copy that a {@link Standby} has asked for, the tables that the bytes refer to. {@link #tables()} are then the ones in use, and
+     * For a copy that a standby has asked for, the tables that the bytes refer to. {@link #tables()} are then the ones in use, and
      * changes to those that exist are not undone by a failure. Null for any other snapshot.
      *
      * @since 0.1.0

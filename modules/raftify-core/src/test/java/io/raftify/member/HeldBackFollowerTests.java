@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.apply.BacklogRoom;
 import io.raftify.node.ClusterChange;
-import io.raftify.node.Referee;
 import io.raftify.node.Role;
 import io.raftify.node.StorageType;
+import io.raftify.seam.Referee;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.raftify.member;
 
 import io.raftify.node.CommittedCommand;
-import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.Referee;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.CommittedCommand;
-import io.raftify.node.Referee;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.Referee;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -236,7 +236,7 @@ class LayersTests {
                 .resideInAnyPackage(ROOT + ".bytecode", ROOT + ".analysis")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.raftify.node..")
+                .resideInAnyPackage("io.raftify.node..", "io.raftify.seam..")
                 .check(MODULES);
     }
 

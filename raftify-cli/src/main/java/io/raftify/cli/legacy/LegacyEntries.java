@@ -137,7 +137,7 @@ final class LegacyEntries {
                 .toByteString());
     }
 
-    /** See {@link io.raftify.node.MigratedKeys}. */
+    /** See {@link io.raftify.seam.MigratedKeys}. */
     static Key key(String command, ByteString keyDigest, int version, ByteString arguments) {
         return Key.newBuilder()
                 .setName(sha256(ByteString.copyFromUtf8(command)).concat(keyDigest))

@@ -34,7 +34,7 @@ class StoredNamesTests {
 
     /** The packages whose code a command can run. */
     private static final Pattern REACHABLE = Pattern.compile(
-            "io/raftify/(annotation|convert|coordination|internal|leadership|node|replication|storage)/.*\\.class");
+            "io/raftify/(annotation|convert|coordination|internal|leadership|node|replication|seam|storage)/.*\\.class");
 
     private static final List<String> OWN_BEANS = List.of(
             "io.raftify.replication.timers.TimerTable",

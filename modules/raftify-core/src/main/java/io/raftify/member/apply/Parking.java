@@ -1,7 +1,8 @@
 package io.raftify.member.apply;
 
 import io.raftify.member.consensus.PeerMessage;
-import io.raftify.node.Standby;
+import io.raftify.seam.Referee;
+import io.raftify.seam.StandbyReferee;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,7 +42,7 @@ public final class Parking {
     private final String self;
     private final long patienceNanos;
     private final Consumer<String> onParked;
-    private final Standby standby;
+    private final StandbyReferee standby;
     private volatile @Nullable Parked parked;
     private volatile @Nullable String reported;
     private volatile boolean maySeekVotes;
@@ -52,10 +53,10 @@ public final class Parking {
     private long reminded = System.nanoTime();
 
     Parking(String self, Duration electionTimeout) {
-        this(self, electionTimeout, Standby.NONE, reason -> {});
+        this(self, electionTimeout, Referee.NONE, reason -> {});
     }
 
-    Parking(String self, Duration electionTimeout, Standby standby, Consumer<String> onParked) {
+    Parking(String self, Duration electionTimeout, StandbyReferee standby, Consumer<String> onParked) {
         this.standby = standby;
         this.onParked = onParked;
         this.self = self;
@@ -94,14 +95,14 @@ public final class Parking {
         return parked;
     }
 
-    /** Whether the state machine serves all the same; see {@link Standby}. */
+    /** Whether the state machine serves all the same; see {@link StandbyReferee}. */
     public boolean standsBy() {
-        return standby.mode() != Standby.Mode.OFF;
+        return standby.mode() != StandbyReferee.Mode.OFF;
     }
 
     /** Like {@link #refusal}, but null while copies of a peer's state keep this member current. */
     public @Nullable String lastingRefusal() {
-        return parked == null || standby.mode() == Standby.Mode.COPYING ? null : refusal();
+        return parked == null || standby.mode() == StandbyReferee.Mode.COPYING ? null : refusal();
     }
 
     /** A read waits for a later entry. */

@@ -1,7 +1,7 @@
 package io.raftify.member.apply;
 
 import io.raftify.member.consensus.Outcome;
-import io.raftify.node.OutcomeReferee;
+import io.raftify.seam.OutcomeReferee;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

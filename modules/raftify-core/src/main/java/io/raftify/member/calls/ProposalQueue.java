@@ -7,7 +7,7 @@ import io.raftify.member.overload.OverloadRule;
 import io.raftify.member.overload.Sender;
 import io.raftify.member.overload.Ticket;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.WorkReferee;
+import io.raftify.seam.WorkReferee;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

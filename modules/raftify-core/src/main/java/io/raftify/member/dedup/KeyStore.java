@@ -39,7 +39,7 @@ public sealed interface KeyStore permits KeyedOutcomes, StoredKeys {
     /** Keeps the outcome of the first call with an admitted key. */
     void keep(Key call, Outcome outcome, long now);
 
-    /** Whether any key may still have a {@linkplain io.raftify.node.MigratedKeys migrated name}. */
+    /** Whether any key may still have a {@linkplain io.raftify.seam.MigratedKeys migrated name}. */
     boolean hasMigratedKeys();
 
     void write(DataOutputStream out) throws IOException;

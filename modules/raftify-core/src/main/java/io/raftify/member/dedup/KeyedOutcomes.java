@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Key;
 import io.raftify.node.KeyBudget;
-import io.raftify.node.MigratedKeys;
+import io.raftify.seam.MigratedKeys;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

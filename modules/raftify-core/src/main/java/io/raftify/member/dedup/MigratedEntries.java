@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
-import io.raftify.node.MigratedKeys;
 import io.raftify.node.StateMachine;
+import io.raftify.seam.Referee;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.function.Supplier;
@@ -69,10 +69,10 @@ public final class MigratedEntries {
 
     /** The outcome of the call that used this entry's key before the migration, or null if there was none. */
     static @Nullable Outcome findKey(Entry entry, KeyStore keyed, StateMachine stateMachine) {
-        if (!keyed.hasMigratedKeys() || !(stateMachine instanceof MigratedKeys names)) {
+        if (!keyed.hasMigratedKeys()) {
             return null;
         }
-        byte[] name = names.migratedKeyName(entry.getCommand().toByteArray());
+        byte[] name = Referee.of(stateMachine).migratedKeyName(entry.getCommand().toByteArray());
         if (name == null) {
             return null;
         }

@@ -4,7 +4,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
-import io.raftify.node.HandOverReferee;
+import io.raftify.seam.HandOverReferee;
 import java.util.function.Predicate;
 
 /** The parts that change the membership and transfer leadership. */

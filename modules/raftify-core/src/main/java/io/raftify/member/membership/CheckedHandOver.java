@@ -3,8 +3,8 @@ package io.raftify.member.membership;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.HandOverReferee;
 import io.raftify.node.Role;
+import io.raftify.seam.HandOverReferee;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

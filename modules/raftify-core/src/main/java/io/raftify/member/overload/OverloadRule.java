@@ -1,7 +1,7 @@
 package io.raftify.member.overload;
 
-import io.raftify.node.WorkReferee.Kind;
-import io.raftify.node.WorkReferee.Origin;
+import io.raftify.seam.WorkReferee.Kind;
+import io.raftify.seam.WorkReferee.Origin;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.raftify.member.overload;
 
 import io.raftify.member.wire.Entry;
-import io.raftify.node.WorkReferee.Origin;
+import io.raftify.seam.WorkReferee.Origin;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -6,7 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.PeerReferee;
+import io.raftify.seam.PeerReferee;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

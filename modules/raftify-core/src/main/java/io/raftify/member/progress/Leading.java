@@ -21,7 +21,7 @@ final class Leading {
      *
      * @param storing this member's entries to store
      * @param applying this member's entries to apply
-     * @param endAnswers see {@link io.raftify.node.StallReferee#endAnswers}
+     * @param endAnswers see {@link io.raftify.seam.StallReferee#endAnswers}
      */
     record Shared(
             Timing timing,

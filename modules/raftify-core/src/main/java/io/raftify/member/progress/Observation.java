@@ -2,7 +2,7 @@ package io.raftify.member.progress;
 
 import com.google.protobuf.ByteString;
 import io.raftify.member.calls.Demand;
-import io.raftify.node.StallReferee.Verdict;
+import io.raftify.seam.StallReferee.Verdict;
 import java.util.Set;
 
 /**
@@ -51,7 +51,7 @@ record Observation(
         QUERY,
         /** A query of an effect or of a frequent job, which the next leader would soon start too. */
         QUERY_THAT_FOLLOWS,
-        /** See {@link io.raftify.node.StallReferee.BlockingQuery#precedesToken}. */
+        /** See {@link io.raftify.seam.StallReferee.BlockingQuery#precedesToken}. */
         QUERY_BEFORE_TOKEN,
         /** The member captures its state for a scheduled backup. */
         BACKUP_CAPTURE;

@@ -10,8 +10,8 @@ import io.raftify.member.progress.Observation.Comparison;
 import io.raftify.member.progress.Observation.Fitness;
 import io.raftify.member.progress.Observation.Hold;
 import io.raftify.member.progress.Observation.Indexes;
-import io.raftify.node.Referee;
 import io.raftify.node.Role;
+import io.raftify.seam.Referee;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 

@@ -6,7 +6,7 @@ import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.progress.Stall.Others;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
-import io.raftify.node.StallReferee.Verdict;
+import io.raftify.seam.StallReferee.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class ProgressRule {
      * Begins without any stall.
      *
      * @param now by the monotonic clock, in nanoseconds
-     * @param endAnswers see {@link io.raftify.node.StallReferee#endAnswers}
+     * @param endAnswers see {@link io.raftify.seam.StallReferee#endAnswers}
      */
     ProgressRule(String self, Timing timing, long now, BiPredicate<Long, ByteString> endAnswers) {
         this.self = self;

@@ -15,7 +15,7 @@ import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
-import io.raftify.node.StallReferee;
+import io.raftify.seam.StallReferee;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.raftify.member.progress;
 
 import io.raftify.member.progress.Observation.Hold;
-import io.raftify.node.StallReferee.BlockingQuery;
+import io.raftify.seam.StallReferee.BlockingQuery;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -10,7 +10,7 @@ import io.raftify.member.wire.MemberReport;
 import io.raftify.member.wire.Pause;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.Referee;
+import io.raftify.seam.Referee;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,6 +1,6 @@
 package io.raftify.member.standby;
 
-import io.raftify.node.Referee;
+import io.raftify.seam.Referee;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

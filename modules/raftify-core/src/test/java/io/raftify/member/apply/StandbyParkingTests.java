@@ -2,7 +2,7 @@ package io.raftify.member.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftify.node.Standby;
+import io.raftify.seam.StandbyReferee;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class StandbyParkingTests {
 
-    private Standby.Mode mode = Standby.Mode.COPYING;
+    private StandbyReferee.Mode mode = StandbyReferee.Mode.COPYING;
     private final List<String> reported = new ArrayList<>();
     private final Parking parking = new Parking(
             "n1",
             Duration.ofSeconds(1),
-            new Standby() {
+            new StandbyReferee() {
                 @Override
-                public Standby.Mode mode() {
+                public StandbyReferee.Mode mode() {
                     return mode;
                 }
             },
@@ -29,7 +29,7 @@ class StandbyParkingTests {
     void standbyWithoutASourceIsReportedAsParked() {
         parking.park(7, "another build decides");
 
-        mode = Standby.Mode.OFF;
+        mode = StandbyReferee.Mode.OFF;
         parking.look(true);
 
         assertThat(parking.lastingRefusal()).contains("parked after index 7");

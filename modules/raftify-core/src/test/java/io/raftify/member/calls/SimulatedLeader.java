@@ -7,7 +7,7 @@ import io.raftify.member.apply.ApplyWork;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.ClientStamp;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.WorkReferee;
+import io.raftify.seam.WorkReferee;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

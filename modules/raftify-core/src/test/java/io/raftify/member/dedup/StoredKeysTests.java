@@ -18,13 +18,15 @@ import io.raftify.member.wire.Key;
 import io.raftify.node.CallKey;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.MigratedKeys;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.RaftNode;
+import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.MigratedKeys;
+import io.raftify.seam.Referee;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -305,7 +307,13 @@ class StoredKeysTests {
     }
 
     /** Applies entries to a counter. */
-    private static final class Counter implements StateMachine, MigratedKeys {
+    private static final class Counter implements StateMachine {
+        final Referee referee = new Referee() {
+            @Override
+            public byte[] migratedKeyName(byte[] command) {
+                return formerName(new String(command, UTF_8)).getBytes(UTF_8);
+            }
+        };
         final StateTables tables = StateTables.inMemory();
         ExactlyOnce state = new ExactlyOnce(this);
         long index;
@@ -385,12 +393,12 @@ class StoredKeysTests {
         }
 
         @Override
-        public byte[] migratedKeyName(byte[] command) {
-            return formerName(new String(command, UTF_8)).getBytes(UTF_8);
+        public Standby standby() {
+            return referee;
         }
 
         static String formerName(String key) {
-            return key + "-".repeat(NAME_BYTES - key.length());
+            return key + "-".repeat(MigratedKeys.NAME_BYTES - key.length());
         }
     }
 }

@@ -11,7 +11,7 @@ import io.raftify.member.wire.MemberQuery;
 import io.raftify.member.wire.MemberReport;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
-import io.raftify.node.Referee;
+import io.raftify.seam.Referee;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;

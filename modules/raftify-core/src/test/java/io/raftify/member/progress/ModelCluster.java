@@ -10,7 +10,7 @@ import io.raftify.member.progress.Observation.Hold;
 import io.raftify.member.progress.Observation.Indexes;
 import io.raftify.member.progress.Outages.Service;
 import io.raftify.member.wire.Pulse;
-import io.raftify.node.StallReferee.Verdict;
+import io.raftify.seam.StallReferee.Verdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

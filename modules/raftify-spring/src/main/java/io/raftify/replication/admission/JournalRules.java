@@ -23,6 +23,6 @@ public interface JournalRules {
     /** Brings {@link #objectionToFirstEntry} up to date. It can block only while a journal has no entries. */
     void awaitReceivers(ReplicatedMethod command, Duration patience);
 
-    /** See {@link io.raftify.node.Referee#objectionToResume}. */
+    /** See {@link io.raftify.seam.Referee#objectionToResume}. */
     CompletableFuture<@Nullable String> objectionToResume(Duration timeout);
 }

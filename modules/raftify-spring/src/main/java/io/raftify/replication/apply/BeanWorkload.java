@@ -2,12 +2,12 @@ package io.raftify.replication.apply;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.raftify.node.WorkReferee;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.timers.TaskHandlers;
 import io.raftify.replication.wire.CommandEnvelope;
+import io.raftify.seam.WorkReferee;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;

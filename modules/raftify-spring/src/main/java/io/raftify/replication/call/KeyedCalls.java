@@ -61,7 +61,7 @@ final class KeyedCalls {
         return out.wholeHash();
     }
 
-    /** The hash of a key that {@link #name} accepted, without the command; see {@link io.raftify.node.MigratedKeys}. */
+    /** The hash of a key that {@link #name} accepted, without the command; see {@link io.raftify.seam.MigratedKeys}. */
     byte[] digest(Type type, Object key) {
         HashedOutput out = new HashedOutput();
         write(type, key, out);

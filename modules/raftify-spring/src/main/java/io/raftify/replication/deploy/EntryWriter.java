@@ -1,9 +1,10 @@
 package io.raftify.replication.deploy;
 
-import io.raftify.node.Referee;
-import io.raftify.node.WorkReferee;
 import io.raftify.replication.wire.LeaderNote;
+import io.raftify.seam.Referee;
+import io.raftify.seam.WorkReferee;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells which release has written an entry. An instance is the referee of a state machine without a {@link Deployment}, as in a replay by
@@ -35,6 +36,11 @@ public final class EntryWriter implements Referee {
     public String refusalOfPeers() {
         return "nothing would compare its replicated beans with those of its peers. Call start() on the HistoryGuard bean before"
                 + " the member starts (docs/extension-points.md)";
+    }
+
+    @Override
+    public byte @Nullable [] migratedKeyName(byte[] command) {
+        return MigratedKeyNames.of(command);
     }
 
     @Override

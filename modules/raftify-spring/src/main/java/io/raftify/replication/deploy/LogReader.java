@@ -1,13 +1,13 @@
 package io.raftify.replication.deploy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftify.node.Referee;
-import io.raftify.node.Referee.Logged;
 import io.raftify.replication.agreement.Agreement;
 import io.raftify.replication.agreement.Entry;
 import io.raftify.replication.agreement.Event;
 import io.raftify.replication.wire.CommandOutcome;
 import io.raftify.replication.wire.LeaderNote;
+import io.raftify.seam.Referee;
+import io.raftify.seam.Referee.Logged;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;

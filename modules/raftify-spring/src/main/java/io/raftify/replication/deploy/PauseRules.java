@@ -15,6 +15,6 @@ public interface PauseRules {
     /** Why the command must wait for the end of the pause, without a final period; null if it need not. */
     @Nullable String rejection(CommandEnvelope command);
 
-    /** See {@link io.raftify.node.Referee#objectionToResume}. */
+    /** See {@link io.raftify.seam.Referee#objectionToResume}. */
     CompletableFuture<@Nullable String> objectionToResume(Duration timeout);
 }

@@ -20,7 +20,7 @@ final class PeerRequirements {
         }
     }
 
-    /** See {@link io.raftify.node.PeerReferee#refusalOf}. */
+    /** See {@link io.raftify.seam.PeerReferee#refusalOf}. */
     static @Nullable String refusal(StandingReport report) {
         if (report.getBuild() == 0) {
             return "does not compare its state by the rules of this release. It runs raftify preview 5 or earlier, wraps its"

@@ -1,8 +1,8 @@
 package io.raftify.replication.model;
 
 import io.raftify.leadership.work.LeaderWork;
-import io.raftify.node.StallReferee.BlockingQuery;
 import io.raftify.replication.model.StateGate.Reading;
+import io.raftify.seam.StallReferee.BlockingQuery;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;

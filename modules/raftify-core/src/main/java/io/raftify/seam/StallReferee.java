@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.time.Duration;
 import java.util.Set;
@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What members ask before they replace a leader that has stalled. Thread-safe, and no method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */

@@ -1,12 +1,10 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * What a member asks before it writes a snapshot or a backup, or sends a copy of its state. No method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */

@@ -1,5 +1,8 @@
-package io.raftify.node;
+package io.raftify.seam;
 
+import io.raftify.node.RaftNode;
+import io.raftify.node.Standby;
+import io.raftify.node.StateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -9,18 +12,26 @@ import org.jspecify.annotations.Nullable;
  * Tells a member whether its state is the one that counts. This interface has the questions of the thread that applies the log.
  * Each other part of the member has an interface of its own, such as {@link OutcomeReferee}. The defaults describe a state that always counts.
  *
- * <p>Replicated beans implement this interface. It is not part of the supported API. The methods that are called <em>between
+ * <p>Replicated beans implement this interface. The methods that are called <em>between
  * entries</em> run one at a time and in the order of the log. All other methods can be called from any thread, and do not block.
  *
  * @since 0.1.0
  */
 public interface Referee
-        extends CallReferee, OutcomeReferee, SnapshotReferee, PeerReferee, HandOverReferee, StallReferee, Standby {
+        extends CallReferee,
+                OutcomeReferee,
+                SnapshotReferee,
+                PeerReferee,
+                HandOverReferee,
+                StallReferee,
+                StandbyReferee,
+                MigratedKeys,
+                Standby {
 
     /** Lets everything pass. */
     Referee NONE = new Referee() {};
 
-    /** The referee of a state machine. A wrapper passes it on with {@link StateMachine#standby()} . */
+    /** The referee of a state machine. A wrapper passes it on with {@link StateMachine#standby()}. */
     static Referee of(StateMachine stateMachine) {
         return stateMachine.standby() instanceof Referee referee ? referee : NONE;
     }
@@ -57,7 +68,7 @@ public interface Referee
     }
 
     /** What one run of the member does for its referee. */
-    interface Member extends Standby.Host {
+    interface Member extends StandbyReferee.Host {
 
         /** The size of the running copy so far, or else of the last one. */
         default CopySize copySize() {
@@ -156,6 +167,6 @@ public interface Referee
 
     @Override
     default long build() {
-        return Standby.super.build();
+        return StandbyReferee.super.build();
     }
 }

@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a member needs from its state machine to estimate the work of commands. Thread-safe, and no method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */

@@ -1,9 +1,16 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.node.CommittedCommand;
+import io.raftify.node.Standby;
+import io.raftify.node.StateMachine;
+import io.raftify.node.StateSnapshot;
+import io.raftify.node.StoredSnapshot;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
+@NullMarked
 class RefereeTests {
 
     private final Referee referee = new Referee() {};

@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -6,13 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the leader asks before it transfers the leadership, or lets a voter go. Thread-safe.
  *
- * <p>This part of a {@link Referee} is not in the supported API.
- *
  * @since 0.1.0
  */
 public interface HandOverReferee {
 
-    /** See {@link Standby#build}. */
+    /** See {@link StandbyReferee#build}. */
     long build();
 
     /**

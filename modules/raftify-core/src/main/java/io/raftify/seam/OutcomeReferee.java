@@ -1,9 +1,7 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 /**
  * What a member asks before it returns an outcome to a caller. Thread-safe, and no method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */

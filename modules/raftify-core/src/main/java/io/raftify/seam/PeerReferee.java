@@ -1,11 +1,9 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * The reports that members exchange about their states. Thread-safe, and no method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */

@@ -1,12 +1,10 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the leader asks before it appends an entry or answers a read. Thread-safe, and no method blocks.
- *
- * <p>This part of a {@link Referee} is not in the supported API.
  *
  * @since 0.1.0
  */
