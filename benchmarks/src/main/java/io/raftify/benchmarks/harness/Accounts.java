@@ -47,11 +47,6 @@ public abstract class Accounts implements Sized {
         map().put(id, account);
     }
 
-    @ReplicatedCommand("accounts.put-once")
-    public void putOnce(@IdempotencyKey UUID key, long id, Account account) {
-        map().put(id, account);
-    }
-
     @ReplicatedCommand("accounts.deposit")
     public long deposit(long id) {
         Account account = Objects.requireNonNull(map().get(id));

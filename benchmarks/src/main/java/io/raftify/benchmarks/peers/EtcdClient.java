@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Four calls of etcd's v3 gRPC API, over one connection. Messages are built by field number. */
-public final class EtcdClient implements AutoCloseable {
+final class EtcdClient implements AutoCloseable {
 
     private static final MethodDescriptor<Empty, Empty> PUT = method("KV/Put");
     private static final MethodDescriptor<Empty, Empty> RANGE = method("KV/Range");
@@ -60,12 +60,12 @@ public final class EtcdClient implements AutoCloseable {
         return number(status, STATUS_LEADER) == number(message(status, STATUS_HEADER), HEADER_MEMBER);
     }
 
-    public void put(long id, long balance) {
+    void put(long id, long balance) {
         call(PUT, putRequest(id, balance));
     }
 
     /** A linearizable read. */
-    public long balance(long id) {
+    long balance(long id) {
         return balance(message(call(RANGE, field(REQUEST_KEY, key(id))), RANGE_ENTRIES));
     }
 

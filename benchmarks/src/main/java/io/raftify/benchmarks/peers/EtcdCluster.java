@@ -83,7 +83,7 @@ public final class EtcdCluster implements Target, Peer, AutoCloseable {
         }
     }
 
-    public EtcdClient leader() throws Exception {
+    private EtcdClient leader() throws Exception {
         List<EtcdClient> leaders = new ArrayList<>();
         Await.until("etcd to elect a leader", () -> {
             if (!processes.stream().allMatch(Process::isAlive)) {
