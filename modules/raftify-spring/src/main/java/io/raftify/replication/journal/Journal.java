@@ -306,7 +306,7 @@ public abstract class Journal<E> {
      * @param key that of the effect which calls this
      */
     @ReplicatedCommand(value = "{bean}.sent", atomic = false)
-    protected CompletableFuture<Void> sent(
+    protected CompletableFuture<Void> recordSent(
             Position receiver, long keepMillis, String key, @Nullable CommandContext context) {
         CommandContext command = Objects.requireNonNull(context);
         long now = command.time().toEpochMilli();

@@ -106,7 +106,7 @@ final class JournalSender<E> implements OwnEffect {
             Batch<E> batch = limit.cut(lack.batch());
             if (lack.wentBack()) {
                 // Otherwise the entries would count as sent for as long as storing them fails.
-                await(journal.sent(batch.from(), keepMillis, key, null));
+                await(journal.recordSent(batch.from(), keepMillis, key, null));
             }
             try {
                 position = batch.entries().isEmpty() ? batch.from() : store(batch);
@@ -224,9 +224,9 @@ final class JournalSender<E> implements OwnEffect {
     /** One command removes one step of old entries. A larger batch gets several commands, so that the removal keeps up. */
     private CompletableFuture<Void> record(Position position, int steps, String key) {
         for (int step = 1; step < steps; step++) {
-            var unused = journal.sent(position, keepMillis, key, null);
+            var unused = journal.recordSent(position, keepMillis, key, null);
         }
-        return journal.sent(position, keepMillis, key, null);
+        return journal.recordSent(position, keepMillis, key, null);
     }
 
     /** The command's timeout bounds this wait. */

@@ -455,7 +455,7 @@ class JournalChecksTests {
     @Test
     void onlyTheEffectMaySayThatEntriesAreSent() {
         context(Notes.class, Receiver.class)
-                .run(context -> assertThat(context.getBean(Notes.class).sent(Position.START, 0, "0", null))
+                .run(context -> assertThat(context.getBean(Notes.class).recordSent(Position.START, 0, "0", null))
                         .failsWithin(Duration.ofSeconds(30))
                         .withThrowableThat()
                         .withMessageContaining("only raftify's effect 'notes.send' may call"));
