@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.seam.InternalNode;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /** Meters for the availability of the cluster, as this member sees it. Internal to raftify. */
 public final class ClusterMetrics implements MeterBinder {
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final Supplier<@Nullable String> refusal;
     private final ElectionGrace grace = new ElectionGrace(System::nanoTime);
     private final AtomicLong leaderChanges = new AtomicLong();
 
     /** Creates the meters. {@code refusal} returns why the state must not be served, or null. */
-    public ClusterMetrics(RaftNode node, Supplier<@Nullable String> refusal) {
+    public ClusterMetrics(InternalNode node, Supplier<@Nullable String> refusal) {
         this.node = node;
         this.refusal = refusal;
         NodeStatus status = node.status();
@@ -73,13 +73,13 @@ public final class ClusterMetrics implements MeterBinder {
                 .description("The part of the table file in free pages")
                 .baseUnit("bytes")
                 .register(registry);
-        Gauge.builder("raftify.apply.utilization", node, RaftNode::applyUtilization)
+        Gauge.builder("raftify.apply.utilization", node, InternalNode::applyUtilization)
                 .description("The share of the last ten seconds in which this member has applied entries")
                 .register(registry);
-        Gauge.builder("raftify.apply.blocked", node, RaftNode::applyBlocked)
+        Gauge.builder("raftify.apply.blocked", node, InternalNode::applyBlocked)
                 .description("The share of the last ten seconds in which entries have waited for queries and captures")
                 .register(registry);
-        Gauge.builder("raftify.commands.pending", node, RaftNode::pendingProposals)
+        Gauge.builder("raftify.commands.pending", node, InternalNode::pendingProposals)
                 .description("Commands in flight on this member, including forwarded ones")
                 .register(registry);
         Gauge.builder("raftify.warnings", node, each -> (double) each.operatorWarnings().keySet().stream()
@@ -98,7 +98,7 @@ public final class ClusterMetrics implements MeterBinder {
                 .register(registry);
     }
 
-    private Gauge.Builder<RaftNode> gauge(String name, ToDoubleFunction<NodeStatus> value) {
+    private Gauge.Builder<InternalNode> gauge(String name, ToDoubleFunction<NodeStatus> value) {
         return Gauge.builder(name, node, each -> value.applyAsDouble(each.status()));
     }
 

@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Meters for each other member, which follow the membership. Internal to raftify. */
 public final class PeerMetrics {
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final MeterRegistry registry;
     private final Map<String, List<Meter>> meters = new HashMap<>();
 
-    public PeerMetrics(RaftNode node, MeterRegistry registry) {
+    public PeerMetrics(InternalNode node, MeterRegistry registry) {
         this.node = node;
         this.registry = registry;
         node.addListener(new RaftNodeListener() {
@@ -97,7 +97,7 @@ public final class PeerMetrics {
         return (double) (lastHeard != null ? lastHeard.toNanos() : System.nanoTime() - registered);
     }
 
-    private static ToDoubleFunction<RaftNode> of(String id, ToDoubleFunction<PeerStatus> value) {
+    private static ToDoubleFunction<InternalNode> of(String id, ToDoubleFunction<PeerStatus> value) {
         return member -> {
             NodeStatus status = member.status();
             return !Quorum.takesPart(status)

@@ -1,9 +1,9 @@
 package io.raftify.actuate;
 
-import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.Role;
+import io.raftify.seam.Impairment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.raftify.actuate;
 
-import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.KeyRetention;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
+import io.raftify.seam.KeyBudget;
+import io.raftify.seam.KeyRetention;
 import java.security.Principal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -37,11 +37,11 @@ public final class RaftKeysEndpoint {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final ApplicationEventPublisher events;
     private final OperatorCheck operators;
 
-    public RaftKeysEndpoint(RaftNode node, ApplicationEventPublisher events, OperatorCheck operators) {
+    public RaftKeysEndpoint(InternalNode node, ApplicationEventPublisher events, OperatorCheck operators) {
         this.node = node;
         this.events = events;
         this.operators = operators;

@@ -5,10 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RepairEvent;
 import io.raftify.node.Role;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * started</td></tr>
  * <tr><td>{@value #REPAIRS}</td><td>counter</td><td>{@code stage}</td><td>see {@link RepairEvent}</td></tr>
  * <tr><td>{@value #ELECTIONS}</td><td>counter</td><td></td><td>elections this member began since it started</td></tr>
- * <tr><td>{@value #CLOCK_SKEW}</td><td>time gauge</td><td></td><td>{@link RaftNode#clockSkew()}; NaN while unknown</td></tr>
- * <tr><td>{@value #CLOCK_LEAD}</td><td>time gauge</td><td></td><td>{@link RaftNode#clusterTimeLead()}; NaN while unknown</td></tr>
+ * <tr><td>{@value #CLOCK_SKEW}</td><td>time gauge</td><td></td><td>{@link InternalNode#clockSkew()}; NaN while unknown</td></tr>
+ * <tr><td>{@value #CLOCK_LEAD}</td><td>time gauge</td><td></td><td>{@link InternalNode#clusterTimeLead()}; NaN while unknown</td></tr>
  * <tr><td>{@value #KEYS}</td><td>gauge</td><td></td><td>idempotency keys that are retained</td></tr>
  * <tr><td>{@value #OLDEST_KEY_AGE}</td><td>time gauge</td><td></td><td>the age of the oldest of them</td></tr>
  * <tr><td>{@value #KEY_EVICTIONS}</td><td>counter</td><td></td><td>keys evicted before their retention ended</td></tr>
@@ -67,10 +67,10 @@ public final class RaftMetrics implements MeterBinder {
     public static final String KEY_RESULTS_DROPPED = "raftify.idempotency.results.dropped";
     public static final String REPAIRS = "raftify.repairs";
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final Map<RepairEvent.Stage, AtomicLong> repairs = new EnumMap<>(RepairEvent.Stage.class);
 
-    public RaftMetrics(RaftNode node) {
+    public RaftMetrics(InternalNode node) {
         this.node = node;
         for (RepairEvent.Stage stage : RepairEvent.Stage.values()) {
             repairs.put(stage, new AtomicLong());

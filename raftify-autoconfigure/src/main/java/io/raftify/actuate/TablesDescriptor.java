@@ -1,7 +1,7 @@
 package io.raftify.actuate;
 
-import io.raftify.node.RaftNode;
-import io.raftify.node.TableSpace;
+import io.raftify.seam.InternalNode;
+import io.raftify.seam.TableSpace;
 import java.util.List;
 import java.util.Map;
 
@@ -21,7 +21,7 @@ public record TablesDescriptor(long fileBytes, long freeBytes, List<MapDescripto
     public record MapDescriptor(String name, long entries, long bytes) {}
 
     /** Takes the entries and the bytes by the name of their map. */
-    public static TablesDescriptor of(RaftNode node, Map<String, Long> entries, Map<String, Long> bytes) {
+    public static TablesDescriptor of(InternalNode node, Map<String, Long> entries, Map<String, Long> bytes) {
         TableSpace space = node.tableSpace();
         if (space.fileBytes() == 0 && node.status().parked() != null) {
             // A member that parks at its snapshot has only the initial values, which would look like lost data.

@@ -2,7 +2,7 @@ package io.raftify.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.raftify.node.TimingListener;
+import io.raftify.seam.TimingListener;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

@@ -5,7 +5,7 @@ import com.sun.management.GcInfo;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -39,7 +39,7 @@ final class HeapWatch implements AutoCloseable {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
     private static final boolean HAS_GC_INFO = ClassUtils.isPresent("com.sun.management.GcInfo", null);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftify-heap-watch"));
 
@@ -48,7 +48,7 @@ final class HeapWatch implements AutoCloseable {
     private long checks;
     private long nextLogAt = System.nanoTime();
 
-    HeapWatch(RaftNode node) {
+    HeapWatch(InternalNode node) {
         this.node = node;
     }
 

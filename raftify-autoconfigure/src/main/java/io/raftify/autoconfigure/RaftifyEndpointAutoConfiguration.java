@@ -15,6 +15,7 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
+import io.raftify.replication.scan.InternalNodes;
 import java.util.stream.Stream;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -37,7 +38,7 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnAvailableEndpoint
     RaftEndpoint raftEndpoint(RaftNode node, ReplicatedBeans beans, HoldBack holdBack, ApplicationContext context) {
         return new RaftEndpoint(
-                node,
+                InternalNodes.of(node),
                 () -> beans.commands().stream()
                         .map(method -> describe(method, holdBack))
                         .toList(),
@@ -73,7 +74,7 @@ public final class RaftifyEndpointAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
     RaftKeysEndpoint raftKeysEndpoint(RaftNode node, ApplicationContext context) {
-        return new RaftKeysEndpoint(node, context, OperatorCheck.of(context));
+        return new RaftKeysEndpoint(InternalNodes.of(node), context, OperatorCheck.of(context));
     }
 
     @Bean

@@ -5,6 +5,7 @@ import io.raftify.actuate.ReadinessGroupPostProcessor;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandInProgress;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.replication.scan.InternalNodes;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,9 +39,12 @@ public final class RaftifyHealthContributorAutoConfiguration {
         Supplier<@Nullable String> heapWarning = () -> watch == null ? null : watch.warning();
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
         return stateMachine == null
-                ? new RaftHealthIndicator(node, () -> null, () -> null, heapWarning)
+                ? new RaftHealthIndicator(InternalNodes.of(node), () -> null, () -> null, heapWarning)
                 : new RaftHealthIndicator(
-                        node, stateMachine::refusal, () -> describe(stateMachine.inProgress()), heapWarning);
+                        InternalNodes.of(node),
+                        stateMachine::refusal,
+                        () -> describe(stateMachine.inProgress()),
+                        heapWarning);
     }
 
     private static @Nullable String describe(@Nullable CommandInProgress command) {

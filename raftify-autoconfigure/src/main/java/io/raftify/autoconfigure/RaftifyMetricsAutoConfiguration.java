@@ -20,6 +20,7 @@ import io.raftify.replication.StateDivergence;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import io.raftify.replication.scan.InternalNodes;
 import io.raftify.tls.CertificateWatch;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -53,7 +54,7 @@ public final class RaftifyMetricsAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnClient(false)
     RaftMetrics raftMetrics(RaftNode node) {
-        return new RaftMetrics(node);
+        return new RaftMetrics(InternalNodes.of(node));
     }
 
     @Bean
@@ -72,7 +73,7 @@ public final class RaftifyMetricsAutoConfiguration {
     @ConditionalOnClient(false)
     ClusterMetrics raftClusterMetrics(RaftNode node, ObjectProvider<ReplicatedStateMachine> beans) {
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
-        return new ClusterMetrics(node, () -> stateMachine == null ? null : stateMachine.refusal());
+        return new ClusterMetrics(InternalNodes.of(node), () -> stateMachine == null ? null : stateMachine.refusal());
     }
 
     @Bean
@@ -80,7 +81,7 @@ public final class RaftifyMetricsAutoConfiguration {
     @ConditionalOnClient(false)
     TimingMetrics raftTimingMetrics(RaftNode node, MeterRegistry registry) {
         TimingMetrics metrics = new TimingMetrics(registry);
-        node.addTimingListener(metrics);
+        InternalNodes.of(node).addTimingListener(metrics);
         return metrics;
     }
 
@@ -88,7 +89,7 @@ public final class RaftifyMetricsAutoConfiguration {
     @Bean
     @ConditionalOnClient(false)
     ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(RaftNode node, MeterRegistry registry) {
-        PeerMetrics metrics = new PeerMetrics(node, registry);
+        PeerMetrics metrics = new PeerMetrics(InternalNodes.of(node), registry);
         return event -> metrics.update();
     }
 

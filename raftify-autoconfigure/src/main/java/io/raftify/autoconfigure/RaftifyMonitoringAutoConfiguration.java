@@ -12,6 +12,7 @@ import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.CommandWatch;
 import io.raftify.replication.observe.SlowCallLog;
+import io.raftify.replication.scan.InternalNodes;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -47,7 +48,7 @@ public final class RaftifyMonitoringAutoConfiguration {
         SlowCallLog log = new SlowCallLog(
                 watch, properties.slowCallThreshold(), node.status().leaderId());
         node.addListener(log);
-        node.addTimingListener(log);
+        InternalNodes.of(node).addTimingListener(log);
         return log;
     }
 
@@ -73,7 +74,7 @@ public final class RaftifyMonitoringAutoConfiguration {
         @Lazy(false)
         @ConditionalOnAvailableEndpoint(RaftConsoleEndpoint.class)
         ActivityHistory raftActivityHistory(RaftNode node) {
-            return new ActivityHistory(node);
+            return new ActivityHistory(InternalNodes.of(node));
         }
 
         @Bean
@@ -88,7 +89,7 @@ public final class RaftifyMonitoringAutoConfiguration {
                 Environment environment) {
             HeapWatch watch = heap.getIfAvailable();
             return new RaftConsoleEndpoint(
-                    node,
+                    InternalNodes.of(node),
                     statistics,
                     stateMachine.getIfAvailable(),
                     history,

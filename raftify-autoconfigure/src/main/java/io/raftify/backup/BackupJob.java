@@ -1,7 +1,7 @@
 package io.raftify.backup;
 
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +30,7 @@ final class BackupJob {
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final BackupStore store;
     private final Duration interval;
     private final Retention retention;
@@ -48,7 +48,7 @@ final class BackupJob {
     private @Nullable String unpruned;
 
     BackupJob(
-            RaftNode node,
+            InternalNode node,
             BackupStore store,
             Duration interval,
             Retention retention,

@@ -1,7 +1,7 @@
 package io.raftify.backup;
 
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -82,10 +82,10 @@ final class BackupRequests {
         }
     }
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final Announcement own = Announcement.empty();
 
-    BackupRequests(RaftNode node) {
+    BackupRequests(InternalNode node) {
         this.node = node;
     }
 

@@ -5,7 +5,7 @@ import io.raftify.internal.DaemonThreads;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class BackupSchedule implements AutoCloseable {
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final BackupJob job;
     private final BackupRequests requests;
     private final String location;
@@ -46,7 +46,7 @@ final class BackupSchedule implements AutoCloseable {
     private long nextRun = System.nanoTime();
     private boolean leading;
 
-    BackupSchedule(RaftNode node, BackupJob job, String location, Duration interval) {
+    BackupSchedule(InternalNode node, BackupJob job, String location, Duration interval) {
         this.node = node;
         this.job = job;
         this.requests = new BackupRequests(node);

@@ -1,6 +1,6 @@
 package io.raftify.backup;
 
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -38,10 +38,10 @@ final class BackupsEndpoint {
             @Nullable String parentClusterId,
             @Nullable Long parentIndex) {}
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final @Nullable ConfiguredBackups configured;
 
-    BackupsEndpoint(RaftNode node, @Nullable ConfiguredBackups configured) {
+    BackupsEndpoint(InternalNode node, @Nullable ConfiguredBackups configured) {
         this.node = node;
         this.configured = configured;
     }

@@ -4,8 +4,8 @@ import io.raftify.actuate.BackupMetrics;
 import io.raftify.internal.FileAccess;
 import io.raftify.internal.StartupWait;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
 
     private static final String WARNING = "backupFailing";
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final RaftNodeSettings settings;
     private final BackupProperties properties;
     private final BackupStore store;
@@ -34,7 +34,7 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     private final BackupJob job;
     private final BackupSchedule schedule;
 
-    ConfiguredBackups(RaftNode node, RaftNodeSettings settings, BackupProperties properties, BackupStore store) {
+    ConfiguredBackups(InternalNode node, RaftNodeSettings settings, BackupProperties properties, BackupStore store) {
         this.node = node;
         this.settings = settings;
         this.properties = properties;
@@ -95,13 +95,13 @@ final class ConfiguredBackups implements BackupMetrics.Source, AutoCloseable {
     }
 
     /** Logs a warning that follows from the settings, and shows it in the status. */
-    private static void warn(RaftNode node, String name, String warning) {
+    private static void warn(InternalNode node, String name, String warning) {
         log.warn("{}", warning);
         node.addWarning(name, () -> warning);
     }
 
     /** The location may be the intended one, so the advice fires no alert. */
-    static void adviseOnLocation(RaftNode node, String advice) {
+    static void adviseOnLocation(InternalNode node, String advice) {
         log.warn("{}", advice);
         node.addNotice("backupLocation", () -> advice);
     }

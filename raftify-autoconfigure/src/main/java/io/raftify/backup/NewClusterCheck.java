@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record NewClusterCheck(BackupStore store, String clusterName, Set<String> abandoned) {
 
-    /** See {@link io.raftify.node.RaftNode#guardFounding}. */
+    /** See {@link io.raftify.seam.InternalNode#guardFounding}. */
     @Nullable String objectionToFounding() {
         String event = "No new cluster '" + clusterName + "' is founded, because all members are empty, ";
         Lineages lineages;

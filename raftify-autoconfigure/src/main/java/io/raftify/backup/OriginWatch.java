@@ -1,7 +1,7 @@
 package io.raftify.backup;
 
 import io.raftify.internal.DataLayout;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OriginWatch {
 
-    private final RaftNode node;
+    private final InternalNode node;
 
     /** Exists until a restored member has begun its cluster. */
     private @Nullable Path note;
@@ -25,7 +25,7 @@ final class OriginWatch {
     private long appliedIndex;
     private @Nullable Origin origin;
 
-    OriginWatch(RaftNode node) {
+    OriginWatch(InternalNode node) {
         this.node = node;
     }
 

@@ -5,7 +5,9 @@ import io.raftify.actuate.BackupTrigger;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.replication.scan.InternalNodes;
 import io.raftify.replication.support.RestoreRehearsal;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -65,8 +67,9 @@ public final class RaftifyBackupAutoConfiguration {
 
     @Bean
     Backups raftScheduledBackups(
-            RaftNode node, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context)
+            RaftNode bean, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context)
             throws IOException {
+        InternalNode node = InternalNodes.of(bean);
         properties.check();
         if (!properties.rehearse().isEmpty() && !RestoreRehearsal.isOn(context.getEnvironment())) {
             throw BackupProperties.invalid(
@@ -90,7 +93,7 @@ public final class RaftifyBackupAutoConfiguration {
 
     @Bean(initMethod = "start")
     ResumeByProperty raftResumeByProperty(RaftNode node, BackupProperties properties) {
-        return new ResumeByProperty(node, properties.resume());
+        return new ResumeByProperty(InternalNodes.of(node), properties.resume());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -100,7 +103,7 @@ public final class RaftifyBackupAutoConfiguration {
         @Bean
         @ConditionalOnAvailableEndpoint
         BackupsEndpoint raftBackupsEndpoint(RaftNode node, Backups backups) {
-            return new BackupsEndpoint(node, backups.configured());
+            return new BackupsEndpoint(InternalNodes.of(node), backups.configured());
         }
     }
 

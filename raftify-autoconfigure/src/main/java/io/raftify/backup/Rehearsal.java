@@ -5,8 +5,8 @@ import static io.raftify.backup.BackupProperties.invalid;
 import io.raftify.internal.BackupDirectories;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.InvalidSettingException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ final class Rehearsal {
     }
 
     /** Restores the backup unless an earlier start has. Call before the member starts. */
-    static void prepare(RaftNode node, RaftNodeSettings settings, String backup, Consumer<OutputStream> download)
+    static void prepare(InternalNode node, RaftNodeSettings settings, String backup, Consumer<OutputStream> download)
             throws IOException {
         Path dataDir = settings.dataDir();
         if (dataDir == null || settings.join() || settings.peers().size() > 1) {
@@ -66,7 +66,7 @@ final class Rehearsal {
     }
 
     /** An error must not lead the operator to the property that runs effects and writes backups. */
-    private static void restore(RaftNode node, String backup, Consumer<OutputStream> download) {
+    private static void restore(InternalNode node, String backup, Consumer<OutputStream> download) {
         try {
             node.restoreIfEmpty(backup, download);
         } catch (InvalidSettingException failed) {

@@ -1,7 +1,7 @@
 package io.raftify.backup;
 
 import io.raftify.internal.DaemonThreads;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,14 +19,14 @@ final class ResumeByProperty implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final String clusterId;
     private final ScheduledExecutorService thread = DaemonThreads.executor("raftify-resume", 1);
 
     private volatile @Nullable String obstacle;
 
     /** @param clusterId empty if the property is not set */
-    ResumeByProperty(RaftNode node, String clusterId) {
+    ResumeByProperty(InternalNode node, String clusterId) {
         this.node = node;
         this.clusterId = clusterId;
     }

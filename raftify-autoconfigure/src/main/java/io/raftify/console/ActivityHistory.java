@@ -3,10 +3,10 @@ package io.raftify.console;
 import io.raftify.console.LatencyHistogram.Summary;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandListener;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
+import io.raftify.seam.InternalNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
     private static final int PERIOD_SECONDS = 2;
     private static final int SAMPLES = 150;
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final Maintenance maintenance;
     private final LatencyHistogram commands = new LatencyHistogram();
     private final LatencyHistogram queries = new LatencyHistogram();
@@ -58,7 +58,7 @@ public final class ActivityHistory implements CallObserver, AutoCloseable {
             Summary commit,
             Summary apply) {}
 
-    public ActivityHistory(RaftNode node) {
+    public ActivityHistory(InternalNode node) {
         this.node = node;
         this.maintenance = new Maintenance(node, this::now);
     }

@@ -1,7 +1,7 @@
 package io.raftify.console;
 
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +30,7 @@ final class Maintenance {
      */
     record Plan(Set<String> shutDown, Set<String> restarting, boolean deploying) {}
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final LongSupplier millis;
 
     /** By member, when it was last known to be down for a restart. For this member, that is the start of the clock. */
@@ -39,7 +39,7 @@ final class Maintenance {
     private @Nullable Long deploymentBegan;
 
     /** Takes a monotonic clock that began with this member. */
-    Maintenance(RaftNode node, LongSupplier millis) {
+    Maintenance(InternalNode node, LongSupplier millis) {
         this.node = node;
         this.millis = millis;
         restarts.put(node.status().nodeId(), 0L);
@@ -72,7 +72,7 @@ final class Maintenance {
 
     /** A restarted peer withdraws its announcement up to a second before it answers. Until then, it is still down. */
     private boolean isShutDown(String peer, long lastAnswer) {
-        return node.announced(peer, RaftNode.SHUTDOWN_PART) != null
+        return node.announced(peer, InternalNode.SHUTDOWN_PART) != null
                 || lastAnswer < restarts.getOrDefault(peer, Long.MIN_VALUE);
     }
 }

@@ -4,14 +4,14 @@ import io.raftify.actuate.Quorum;
 import io.raftify.actuate.Readiness;
 import io.raftify.actuate.TablesDescriptor;
 import io.raftify.node.DeploymentStatus;
-import io.raftify.node.Impairment;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
+import io.raftify.seam.Impairment;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class RaftConsoleEndpoint {
     /** The page reads these itself, so their own access rules apply. */
     private static final List<String> SIBLINGS = List.of("raftlocks", "rafttimers");
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final BeanStatistics statistics;
     private final @Nullable ReplicatedStateMachine stateMachine;
     private final ActivityHistory history;
@@ -98,7 +98,7 @@ public final class RaftConsoleEndpoint {
             Map<String, String> links) {}
 
     public RaftConsoleEndpoint(
-            RaftNode node,
+            InternalNode node,
             BeanStatistics statistics,
             @Nullable ReplicatedStateMachine stateMachine,
             ActivityHistory history,

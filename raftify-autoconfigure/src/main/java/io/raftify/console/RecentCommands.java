@@ -1,8 +1,8 @@
 package io.raftify.console;
 
 import io.raftify.node.CommittedCommand;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
+import io.raftify.seam.InternalNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,13 +17,13 @@ final class RecentCommands {
 
     record Row(long index, long time, String name, String proposer, int bytes) {}
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final boolean named;
     private final Deque<Row> rows = new ArrayDeque<>();
     private long readThrough;
 
     /** The commands of a custom state machine are not {@code named}. */
-    RecentCommands(RaftNode node, boolean named) {
+    RecentCommands(InternalNode node, boolean named) {
         this.node = node;
         this.named = named;
     }

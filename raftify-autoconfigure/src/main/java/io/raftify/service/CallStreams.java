@@ -9,6 +9,8 @@ import io.raftify.client.wire.Invocations;
 import io.raftify.internal.DaemonThreads;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.remote.StreamedCalls;
+import io.raftify.replication.scan.InternalNodes;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,7 +77,8 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
         this.calls = calls;
         this.rules = rules;
         this.limits = limits;
-        RaftNode node = context.getBeanProvider(RaftNode.class).getIfAvailable();
+        InternalNode node =
+                InternalNodes.ofNullable(context.getBeanProvider(RaftNode.class).getIfAvailable());
         this.addresses = new ServiceAddresses(node, context);
         this.reports = new MemberReports(node, addresses, calls::runningQueries, context.getEnvironment());
         this.traces = new RemoteTraces(context);

@@ -3,12 +3,12 @@ package io.raftify.service;
 import io.raftify.client.wire.MemberInfo;
 import io.raftify.internal.FormatFeature;
 import io.raftify.internal.TimedIds;
-import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.Role;
+import io.raftify.seam.Impairment;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +32,7 @@ final class MemberReports {
     /** A report travels in the headers, which have 8 KiB. */
     private static final int MAX_NAMES = 16;
 
-    private final @Nullable RaftNode node;
+    private final @Nullable InternalNode node;
     private final ServiceAddresses addresses;
     private final long maxRequestBytes;
     private final Supplier<List<String>> runningQueries;
@@ -45,7 +45,7 @@ final class MemberReports {
     private long goalAt;
 
     MemberReports(
-            @Nullable RaftNode node,
+            @Nullable InternalNode node,
             ServiceAddresses addresses,
             Supplier<List<String>> runningQueries,
             Environment environment) {
@@ -71,7 +71,7 @@ final class MemberReports {
         return last;
     }
 
-    private MemberInfo read(RaftNode member, long now) {
+    private MemberInfo read(InternalNode member, long now) {
         NodeStatus status = member.status();
         long highest = status.peers().stream()
                 .map(PeerStatus::appliedIndex)
@@ -104,7 +104,7 @@ final class MemberReports {
                 .build();
     }
 
-    private static String clusterProblem(RaftNode member, NodeStatus status) {
+    private static String clusterProblem(InternalNode member, NodeStatus status) {
         if (member.isPaused()) {
             return "the cluster is paused after a restore or a recovery";
         }
@@ -112,12 +112,12 @@ final class MemberReports {
     }
 
     /** Such a leader has found no successor with room. */
-    private static boolean isDiskFull(RaftNode member, NodeStatus status) {
+    private static boolean isDiskFull(InternalNode member, NodeStatus status) {
         String leader = status.leaderId();
         return leader != null && member.impairedMembers().get(leader) == Impairment.LOW_DISK_SPACE;
     }
 
-    private static long timeOf(RaftNode member) {
+    private static long timeOf(InternalNode member) {
         try {
             return member.clusterTime().toEpochMilli();
         } catch (ReadUnavailableException notRunning) {

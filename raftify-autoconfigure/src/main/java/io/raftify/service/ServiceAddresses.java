@@ -3,8 +3,8 @@ package io.raftify.service;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerAddress;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.seam.InternalNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -17,12 +17,12 @@ final class ServiceAddresses {
     private static final String PROPERTY = "raftify.service.advertised-address";
     private static final String PART = "service-address";
 
-    private final @Nullable RaftNode node;
+    private final @Nullable InternalNode node;
     private final @Nullable PeerAddress raftAddress;
     private final boolean configured;
     private volatile @Nullable String own;
 
-    ServiceAddresses(@Nullable RaftNode node, ApplicationContext context) {
+    ServiceAddresses(@Nullable InternalNode node, ApplicationContext context) {
         this.node = node;
         RaftNodeSettings settings =
                 context.getBeanProvider(RaftNodeSettings.class).getIfUnique();

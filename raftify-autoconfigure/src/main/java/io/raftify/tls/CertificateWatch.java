@@ -1,7 +1,7 @@
 package io.raftify.tls;
 
 import io.raftify.internal.DaemonThreads;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     /** Shows the problems in the member's warnings. */
-    public void reportTo(RaftNode node) {
+    public void reportTo(InternalNode node) {
         node.addWarning(WARNING, () -> describe(Problem::due));
         node.addNotice(WARNING, () -> describe(problem -> !problem.due()));
     }

@@ -11,9 +11,9 @@ import io.raftify.annotation.CommandContext;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.deploy.Deployment;
+import io.raftify.seam.InternalNode;
 import io.raftify.seam.Referee;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ class ComparisonEntriesTests {
         try (Members members = new Members(3, directory, Application.class).start()) {
             members.bean("n1", Counter.class).add(null);
             String leader = Objects.requireNonNull(members.status("n1").leaderId());
-            RaftNode node = members.bean(leader, RaftNode.class);
+            InternalNode node = members.bean(leader, InternalNode.class);
             Counter counter = members.bean(leader, Counter.class);
             MeterRegistry meters = members.bean(leader, MeterRegistry.class);
             long commits = meters.get("raftify.commit").timer().count();
@@ -93,13 +93,13 @@ class ComparisonEntriesTests {
 
             long later = counter.add(null);
             assertThat(node.coveredIndex()).isEqualTo(stored + 2);
-            RaftNode follower = members.bean(leader.equals("n1") ? "n2" : "n1", RaftNode.class);
+            InternalNode follower = members.bean(leader.equals("n1") ? "n2" : "n1", InternalNode.class);
             follower.awaitApplied(later, PATIENCE).join();
             assertStaysCurrent(follower, follower.snapshot().join());
         }
     }
 
-    private static void assertStaysCurrent(RaftNode node, long stored) {
+    private static void assertStaysCurrent(InternalNode node, long stored) {
         await().during(Duration.ofSeconds(1)).atMost(PATIENCE).untilAsserted(() -> {
             NodeStatus idle = node.status();
             assertThat(idle.snapshotIndex()).isEqualTo(stored).isEqualTo(idle.appliedIndex());

@@ -12,10 +12,10 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NoLeaderException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateAgreement;
 import io.raftify.node.StateMachine;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -442,8 +442,8 @@ class EditedCommandTests {
         return node(members, id).warnings().get(name);
     }
 
-    private static RaftNode node(Members members, String id) {
-        return members.bean(id, RaftNode.class);
+    private static InternalNode node(Members members, String id) {
+        return members.bean(id, InternalNode.class);
     }
 
     private static Ledger ledger(Members members, String id) {

@@ -10,7 +10,7 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.OverloadedException;
 import io.raftify.node.ProposalTooLargeException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,8 +126,8 @@ class LimitsOfMembersTests {
             last[0] = ends.get(0);
             return settled;
         });
-        return members.bean(members.leader(), RaftNode.class)
-                .commands(1, RaftNode.MOST_ENTRIES)
+        return members.bean(members.leader(), InternalNode.class)
+                .commands(1, InternalNode.MOST_ENTRIES)
                 .size();
     }
 

@@ -18,6 +18,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileSystem;
@@ -326,7 +327,7 @@ class MonitoringTests {
             MeterRegistry meters = three.start("n3").getBean(MeterRegistry.class);
 
             awaitGauges(meters, Map.of("warnings", 1));
-            RaftNode outside = three.bean("n3", RaftNode.class);
+            InternalNode outside = three.bean("n3", InternalNode.class);
             assertThat(new RaftHealthIndicator(outside, () -> null, () -> null, () -> null)
                             .health()
                             .getDetails()

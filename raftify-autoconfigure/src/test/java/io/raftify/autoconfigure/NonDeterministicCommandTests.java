@@ -14,9 +14,9 @@ import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -416,8 +416,8 @@ class NonDeterministicCommandTests {
         }
     }
 
-    private static RaftNode node(Members members, String id) {
-        return members.bean(id, RaftNode.class);
+    private static InternalNode node(Members members, String id) {
+        return members.bean(id, InternalNode.class);
     }
 
     private static Till till(Members members, String id) {

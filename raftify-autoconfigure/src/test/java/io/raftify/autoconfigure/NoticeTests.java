@@ -8,7 +8,7 @@ import io.raftify.actuate.ClusterMetrics;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.FreePorts;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import io.raftify.statistics.Statistics;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +51,7 @@ class NoticeTests {
     @Test
     void findingOfTheStartupCheckIsShownButNotCounted() {
         runner.withUserConfiguration(Statistics.class, Tickets.class).run(context -> {
-            RaftNode node = context.getBean(RaftNode.class);
+            InternalNode node = context.getBean(InternalNode.class);
             assertThat(node.warnings()).containsKey("determinism");
             assertThat(counted(node)).isZero();
         });
@@ -60,7 +60,7 @@ class NoticeTests {
     @Test
     void warningCountsBesideANoticeOfTheSameName() {
         runner.run(context -> {
-            RaftNode node = context.getBean(RaftNode.class);
+            InternalNode node = context.getBean(InternalNode.class);
             node.addNotice("checkSkipped", () -> "Advice.");
             assertThat(counted(node)).isZero();
 
@@ -71,7 +71,7 @@ class NoticeTests {
         });
     }
 
-    private static double counted(RaftNode node) {
+    private static double counted(InternalNode node) {
         MeterRegistry registry = new SimpleMeterRegistry();
         new ClusterMetrics(node, () -> null).bindTo(registry);
         return registry.get("raftify.warnings").gauge().value();

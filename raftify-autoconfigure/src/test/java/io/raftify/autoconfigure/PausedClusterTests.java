@@ -15,7 +15,7 @@ import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.leadership.LeaderOnly;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileSystem;
@@ -109,7 +109,7 @@ class PausedClusterTests {
             setAlarms(members, "n1");
             assertWaiting(members);
 
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
             assertThat(health(members, "n1").getDetails().get("reason"))
                     .asString()
                     .contains("raftify resume", "raftify.backup.resume=" + node.clusterId());
@@ -132,7 +132,7 @@ class PausedClusterTests {
         try (Members members = new Members(
                         1, directory.resolve("unpacked"), Application.class, "spring.grpc.server.enabled=false")
                 .start()) {
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
             setAlarms(members, "n1");
             assertWaiting(members);
             assertThat(node.resume(false, TIMEOUT))
@@ -153,14 +153,14 @@ class PausedClusterTests {
     void restartKeepsThePauseUnlessThePropertyNamesThisCluster() throws IOException {
         try (Members members = restored(1)) {
             setAlarms(members, "n1");
-            String clusterId = members.bean("n1", RaftNode.class).clusterId();
+            String clusterId = members.bean("n1", InternalNode.class).clusterId();
 
             restart(members, "n1");
             assertWaiting(members);
 
             restart(members, "n1", "raftify.backup.resume=an-earlier-cluster");
             assertWaiting(members);
-            assertThat(members.bean("n1", RaftNode.class).warnings().get("paused"))
+            assertThat(members.bean("n1", InternalNode.class).warnings().get("paused"))
                     .contains("names another cluster: an-earlier-cluster");
 
             restart(members, "n1", "raftify.backup.resume=" + clusterId);
@@ -188,10 +188,10 @@ class PausedClusterTests {
 
             members.stop("n3");
             String follower = members.follower();
-            assertThat(members.bean(follower, RaftNode.class).resume(false, TIMEOUT))
+            assertThat(members.bean(follower, InternalNode.class).resume(false, TIMEOUT))
                     .succeedsWithin(TIMEOUT);
             assertThat(members.ids())
-                    .noneMatch(id -> members.bean(id, RaftNode.class).isPaused());
+                    .noneMatch(id -> members.bean(id, InternalNode.class).isPaused());
             assertRunning(members);
 
             // The member that was down gets the end from a follower or from the leader.
@@ -207,7 +207,7 @@ class PausedClusterTests {
         try (Members members = restored(3)) {
             members.stop("n2");
             members.stop("n3");
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
 
             assertThatThrownBy(() -> node.resume(true, Duration.ofSeconds(2)).join())
                     .hasCauseInstanceOf(ProposalRejectedException.class)
@@ -222,9 +222,9 @@ class PausedClusterTests {
     void eachRecoveryPausesAgainDespiteAForgottenProperty() throws IOException {
         try (Members members = restored(3)) {
             String resume = "raftify.backup.resume="
-                    + members.bean("n1", RaftNode.class).clusterId();
+                    + members.bean("n1", InternalNode.class).clusterId();
             restart(members, "n3", resume);
-            patiently().until(() -> !members.bean("n1", RaftNode.class).isPaused());
+            patiently().until(() -> !members.bean("n1", InternalNode.class).isPaused());
             members.awaitReady("n3");
             members.stop("n1");
             members.stop("n2");
@@ -232,8 +232,8 @@ class PausedClusterTests {
 
             patiently()
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () -> members.bean("n3", RaftNode.class).recover().join());
+                    .untilAsserted(() ->
+                            members.bean("n3", InternalNode.class).recover().join());
 
             setAlarms(members, "n3");
             assertWaiting(members);
@@ -247,7 +247,7 @@ class PausedClusterTests {
             setAlarms(members, "n1");
 
             assertRunning(members);
-            assertThat(members.bean("n1", RaftNode.class).resume(false, TIMEOUT))
+            assertThat(members.bean("n1", InternalNode.class).resume(false, TIMEOUT))
                     .succeedsWithin(TIMEOUT)
                     .isEqualTo(false);
         }
@@ -291,7 +291,7 @@ class PausedClusterTests {
             for (String id : members.ids()) {
                 assertThat(health(members, id).getStatus()).isEqualTo(Status.UP);
                 assertThat(readyGauge(members, id)).isOne();
-                assertThat(members.bean(id, RaftNode.class).warnings()).doesNotContainKey("paused");
+                assertThat(members.bean(id, InternalNode.class).warnings()).doesNotContainKey("paused");
             }
         });
     }
@@ -314,7 +314,7 @@ class PausedClusterTests {
                         1, directory.resolve("lost"), Application.class, "spring.grpc.server.enabled=false");
                 OutputStream out = Files.newOutputStream(location.resolve("by-hand.zip"))) {
             lost.start().bean("n1", Alarms.class).reset();
-            RaftNode node = lost.bean("n1", RaftNode.class);
+            InternalNode node = lost.bean("n1", InternalNode.class);
             node.snapshot().join();
             node.backUp(out);
         }

@@ -17,12 +17,12 @@ import io.raftify.client.RaftClient;
 import io.raftify.engine.BackupArchive;
 import io.raftify.member.FreePorts;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.journal.Journal;
 import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
 import io.raftify.replication.journal.JournalReceiver;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -153,7 +153,7 @@ class PausedCommandsTests {
             restoreBehindTheReceiver(members);
             Till till = members.bean("n1", Till.class);
             Postings postings = members.bean("n1", Postings.class);
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
 
             assertThatThrownBy(() -> till.pay(7, null).join())
                     .hasCauseInstanceOf(ProposalRejectedException.class)
@@ -174,7 +174,7 @@ class PausedCommandsTests {
     void receiverWithAnotherHistoryOrWithoutAnAnswerKeepsThePauseUnlessItIsForced() throws IOException {
         try (Members members = members(1)) {
             restoreBehindTheReceiver(members);
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
             Entry<Long> first = STORED.get(0);
             STORED.clear();
             STORED.add(new Entry<>(new Position(1, first.position().mark() + 1), first.time(), 10L, true));
@@ -197,7 +197,7 @@ class PausedCommandsTests {
             restoreBehindTheReceiver(members);
             STORED.clear();
 
-            assertThat(members.bean("n1", RaftNode.class).resume(false, TIMEOUT))
+            assertThat(members.bean("n1", InternalNode.class).resume(false, TIMEOUT))
                     .succeedsWithin(TIMEOUT);
 
             awaitStored(10);
@@ -225,7 +225,7 @@ class PausedCommandsTests {
             assertThat(operator.call("till.note", "[]")).isEqualTo("1");
             assertThatThrownBy(() -> operator.call("till.pay", "[7]")).hasMessageContaining("can add to a journal");
 
-            members.bean("n1", RaftNode.class).resume(true, TIMEOUT).join();
+            members.bean("n1", InternalNode.class).resume(true, TIMEOUT).join();
             assertThat(streaming.call("till.note", "[]")).isEqualTo("2");
         }
     }
@@ -237,7 +237,7 @@ class PausedCommandsTests {
             members.start().bean("n1", Till.class).pay(10, null).join();
             assertThat(client.call("till.note", "[]")).isEqualTo("1");
             awaitStored(10);
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
             members.stop("n2");
             await().atMost(TIMEOUT).until(() -> node.status().leaderId() == null && node.pendingProposals() == 0);
 
@@ -255,7 +255,7 @@ class PausedCommandsTests {
         }
     }
 
-    private static void assertNotResumed(RaftNode node, Duration timeout, String cause) {
+    private static void assertNotResumed(InternalNode node, Duration timeout, String cause) {
         assertThatThrownBy(() -> node.resume(false, timeout).join())
                 .hasCauseInstanceOf(ProposalRejectedException.class)
                 .hasMessageContainingAll("Not resumed", "'postings'", cause, "--force");
@@ -266,7 +266,7 @@ class PausedCommandsTests {
     private void restoreBehindTheReceiver(Members members) throws IOException {
         Path backup = directory.resolve("backup.zip");
         Till till = members.start().bean("n1", Till.class);
-        RaftNode lost = members.bean("n1", RaftNode.class);
+        InternalNode lost = members.bean("n1", InternalNode.class);
         till.pay(10, null).join();
         lost.snapshot().join();
         try (OutputStream out = Files.newOutputStream(backup)) {
@@ -277,7 +277,7 @@ class PausedCommandsTests {
         members.stop("n1");
         FileSystemUtils.deleteRecursively(directory.resolve("n1"));
         new BackupArchive(backup).restore(directory.resolve("n1"));
-        members.start().bean("n1", RaftNode.class).recover().join();
+        members.start().bean("n1", InternalNode.class).recover().join();
         members.awaitReady("n1");
     }
 

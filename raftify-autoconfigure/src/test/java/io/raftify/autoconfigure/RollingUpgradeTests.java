@@ -8,9 +8,9 @@ import io.raftify.annotation.ReadConsistency;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandUpcaster;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -94,14 +94,14 @@ class RollingUpgradeTests {
         for (int i = 0; i < 1_000; i++) {
             inventory.add("a", 1, "north");
         }
-        RaftNode leader = members.bean(members.leader(), RaftNode.class);
+        InternalNode leader = members.bean(members.leader(), InternalNode.class);
         await().alias("a mark and a seal follow the last command")
                 .atMost(DEADLINE)
                 .until(() ->
                         leader.commands(leader.status().appliedIndex() - 1, 2).isEmpty());
         for (String id : members.ids()) {
             assertThat(members.bean(id, NewInventory.class).at("north")).isEqualTo(1_005);
-            assertThat(members.bean(id, RaftNode.class).warnings()).doesNotContainKeys("statesDiffer", "diverged");
+            assertThat(members.bean(id, InternalNode.class).warnings()).doesNotContainKeys("statesDiffer", "diverged");
         }
         assertThat(output).doesNotContain("is not deterministic");
     }
@@ -134,7 +134,7 @@ class RollingUpgradeTests {
                 .atMost(DEADLINE)
                 .until(() -> members.ids().stream()
                         .filter(id -> !id.equals(by))
-                        .allMatch(id -> members.bean(by, RaftNode.class).announced(id, "build") != null));
+                        .allMatch(id -> members.bean(by, InternalNode.class).announced(id, "build") != null));
     }
 
     /** A member that was just started again is judged by its former build until the others have heard of the new one. */

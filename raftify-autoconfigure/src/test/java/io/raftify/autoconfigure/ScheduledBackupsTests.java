@@ -18,8 +18,8 @@ import io.raftify.member.peers.DiskIdentity;
 import io.raftify.member.peers.PeerWatch;
 import io.raftify.node.InvalidSettingException;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
+import io.raftify.seam.InternalNode;
 import io.raftify.testnode.SeaweedFs;
 import java.io.IOException;
 import java.net.URI;
@@ -217,7 +217,7 @@ class ScheduledBackupsTests {
             members.start("n1");
 
             assertThat(members.bean("n1", Documents.class).hashes()).isEqualTo(expected);
-            assertThat(members.bean("n1", RaftNode.class).warnings()).doesNotContainKey("restored");
+            assertThat(members.bean("n1", InternalNode.class).warnings()).doesNotContainKey("restored");
         }
     }
 
@@ -238,14 +238,14 @@ class ScheduledBackupsTests {
                 assertThat(peers.lines() + " " + disks.lines())
                         .doesNotContain("raftify recover", "empty data directory", "join=true");
             }
-            String clusterId = members.bean("n1", RaftNode.class).clusterId();
+            String clusterId = members.bean("n1", InternalNode.class).clusterId();
             assertThat(name).doesNotContain(clusterId);
 
             List<Integer> later = add(members, "n3", 5, 10);
             loseDisks(members, List.of("n1"));
             members.start("n1");
             awaitComplete(members, later);
-            assertThat(members.bean("n1", RaftNode.class).clusterId()).isEqualTo(clusterId);
+            assertThat(members.bean("n1", InternalNode.class).clusterId()).isEqualTo(clusterId);
 
             // Two empty members are a majority, but the third one has newer data.
             patiently().until(() -> members.status("n3").peers().stream().allMatch(PeerStatus::connected));
@@ -257,7 +257,7 @@ class ScheduledBackupsTests {
             assertThat(directory.resolve("n1")).doesNotExist();
             members.start("n3");
             first.join();
-            assertThat(members.bean("n1", RaftNode.class).clusterId()).isIn(null, clusterId);
+            assertThat(members.bean("n1", InternalNode.class).clusterId()).isIn(null, clusterId);
             assertThat(members.status("n1").leading()).isFalse();
         }
     }
@@ -303,7 +303,7 @@ class ScheduledBackupsTests {
             FileSystemUtils.deleteRecursively(location());
             Files.createFile(location());
             members.start();
-            RaftNode node = members.bean("n1", RaftNode.class);
+            InternalNode node = members.bean("n1", InternalNode.class);
             patiently().until(() -> node.warnings().containsKey("backupFailing"));
             assertThat(Readiness.of(node.status()).ready()).isTrue();
             assertThat(add(members, "n1", 1, 10)).hasSize(1);
@@ -342,8 +342,8 @@ class ScheduledBackupsTests {
             members.stop(S3Application.killed.get());
 
             String own = "shop/test/"
-                    + members.bean(members.leader(), RaftNode.class).clusterId();
-            long index = members.bean(members.leader(), RaftNode.class)
+                    + members.bean(members.leader(), InternalNode.class).clusterId();
+            long index = members.bean(members.leader(), InternalNode.class)
                     .readIndex(Duration.ofMinutes(1))
                     .join();
             String name = patiently()
@@ -420,7 +420,7 @@ class ScheduledBackupsTests {
 
             members.start();
             for (String id : ALL) {
-                RaftNode node = members.bean(id, RaftNode.class);
+                InternalNode node = members.bean(id, InternalNode.class);
                 patiently()
                         .untilAsserted(() -> assertThat(node.warnings().get("notFounded"))
                                 .contains("raftify.backup.restore=", "raftify.backup.abandoned=" + clusterOf(name)));
@@ -510,14 +510,14 @@ class ScheduledBackupsTests {
             members.stop("n2");
             patiently()
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () -> members.bean("n1", RaftNode.class).recover().join());
+                    .untilAsserted(() ->
+                            members.bean("n1", InternalNode.class).recover().join());
             name = awaitBackupWithOrigin(members, first);
             loseDisks(members, ALL);
         }
         new BackupArchive(location().resolve(name)).restore(directory.resolve("n1"));
         try (Members members = members(1)) {
-            members.start().bean("n1", RaftNode.class).recover().join();
+            members.start().bean("n1", InternalNode.class).recover().join();
             awaitBackupWithOrigin(members, name.split("/", -1)[1]);
         }
     }
@@ -575,7 +575,7 @@ class ScheduledBackupsTests {
 
             restore(members, name);
             Reports second = members.start().bean("n1", Reports.class);
-            members.bean("n1", RaftNode.class)
+            members.bean("n1", InternalNode.class)
                     .resume(false, Duration.ofMinutes(1))
                     .join();
 
@@ -609,7 +609,7 @@ class ScheduledBackupsTests {
     }
 
     private static Map<String, String> warnings(Members members) {
-        return members.bean("n1", RaftNode.class).warnings();
+        return members.bean("n1", InternalNode.class).warnings();
     }
 
     private static String awaitWarning(Members members, String name) {
@@ -665,7 +665,7 @@ class ScheduledBackupsTests {
 
     /** Waits for a backup of this cluster with all commands so far. */
     private String awaitBackup(Members members) {
-        RaftNode leader = members.bean(members.leader(), RaftNode.class);
+        InternalNode leader = members.bean(members.leader(), InternalNode.class);
         long index = leader.readIndex(Duration.ofMinutes(1)).join();
         return patiently()
                 .ignoreExceptions()

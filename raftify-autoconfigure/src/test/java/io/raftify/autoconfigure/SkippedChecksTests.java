@@ -8,9 +8,9 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.leadership.LeaderOnly;
 import io.raftify.member.FreePorts;
-import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StreamedState;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -45,15 +45,15 @@ class SkippedChecksTests {
     @Test
     void ordinaryApplicationHasNoWarning() {
         runner.withUserConfiguration(Prices.class, Report.class, StreamedWithoutComparison.class)
-                .run(context ->
-                        assertThat(context.getBean(RaftNode.class).warnings()).isEmpty());
+                .run(context -> assertThat(context.getBean(InternalNode.class).warnings())
+                        .isEmpty());
     }
 
     @Test
     void streamedStateWithoutADigestShowsInHealth() {
         runner.withUserConfiguration(Streamed.class).run(context -> {
             RaftHealthIndicator health =
-                    new RaftHealthIndicator(context.getBean(RaftNode.class), () -> null, () -> null, () -> null);
+                    new RaftHealthIndicator(context.getBean(InternalNode.class), () -> null, () -> null, () -> null);
             assertThat(health.health().getDetails().get("checkSkipped"))
                     .asString()
                     .contains("is not compared", "digest()");
@@ -94,7 +94,7 @@ class SkippedChecksTests {
 
         runner.withClassLoader(loader)
                 .withBean("bean", loader.loadClass(Prices.class.getName()))
-                .run(context -> assertThat(context.getBean(RaftNode.class)
+                .run(context -> assertThat(context.getBean(InternalNode.class)
                                 .operatorWarnings()
                                 .get("checkSkipped"))
                         .contains("$Prices is compiled for Java 80", "Upgrade raftify"));
@@ -110,7 +110,7 @@ class SkippedChecksTests {
         ClassLoader loader = new HidingLoader(hidden);
         runner.withClassLoader(loader)
                 .withBean("bean", loader.loadClass(bean.getName()))
-                .run(context -> assertThat(context.getBean(RaftNode.class).warnings())
+                .run(context -> assertThat(context.getBean(InternalNode.class).warnings())
                         .hasEntrySatisfying(
                                 "checkSkipped", warning -> assertThat(warning).contains(message)));
     }
@@ -118,7 +118,7 @@ class SkippedChecksTests {
     @Test
     void heapCheckThatKeepsFailing() {
         runner.run(context -> {
-            RaftNode node = context.getBean(RaftNode.class);
+            InternalNode node = context.getBean(InternalNode.class);
             HeapWatch watch = context.getBean(HeapWatch.class);
             watch.close();
 
@@ -135,7 +135,7 @@ class SkippedChecksTests {
     @Test
     void digestThatFailsShowsUntilItSucceeds() {
         runner.withUserConfiguration(FailingDigest.class).run(context -> {
-            RaftNode node = context.getBean(RaftNode.class);
+            InternalNode node = context.getBean(InternalNode.class);
             FailingDigest bean = context.getBean(FailingDigest.class);
 
             bean.set((byte) 1);

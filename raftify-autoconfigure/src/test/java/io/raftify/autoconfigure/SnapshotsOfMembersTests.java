@@ -12,6 +12,7 @@ import io.raftify.node.NodeStartException;
 import io.raftify.node.RaftNode;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StreamedState;
+import io.raftify.seam.InternalNode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -159,7 +160,8 @@ class SnapshotsOfMembersTests {
     }
 
     private static Health health(Members members) {
-        return new RaftHealthIndicator(members.bean("n1", RaftNode.class), () -> null, () -> null, () -> null).health();
+        return new RaftHealthIndicator(members.bean("n1", InternalNode.class), () -> null, () -> null, () -> null)
+                .health();
     }
 
     private static long snapshot(Members members) throws Exception {

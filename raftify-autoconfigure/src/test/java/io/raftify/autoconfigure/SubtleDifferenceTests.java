@@ -11,6 +11,7 @@ import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.RaftException;
 import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -271,8 +272,8 @@ class SubtleDifferenceTests {
         return PATIENTLY.ignoreExceptionsInstanceOf(RaftException.class).until(call, first -> true);
     }
 
-    private static RaftNode node(Members members, String id) {
-        return members.bean(id, RaftNode.class);
+    private static InternalNode node(Members members, String id) {
+        return members.bean(id, InternalNode.class);
     }
 
     // Results that differ while the states do not
@@ -472,7 +473,7 @@ class SubtleDifferenceTests {
     static class RestoredAddressing {
         @Bean
         SmartInitializingSingleton restore(RaftNode node, @Value("${backup}") String backup) {
-            return () -> node.restoreIfEmpty("canary", out -> {
+            return () -> ((InternalNode) node).restoreIfEmpty("canary", out -> {
                 try {
                     Files.copy(Path.of(backup), out);
                 } catch (IOException failure) {

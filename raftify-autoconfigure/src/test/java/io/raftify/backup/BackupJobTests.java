@@ -8,7 +8,7 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.member.FreePorts;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class BackupJobTests {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static ConfigurableApplicationContext context;
-    private static RaftNode node;
+    private static InternalNode node;
 
     @TempDir
     Path location;
@@ -75,7 +75,7 @@ class BackupJobTests {
                         "raftify.proposal.timeout=60s",
                         "raftify.cluster.peers.n1=127.0.0.1:" + FreePorts.one())
                 .run();
-        node = context.getBean(RaftNode.class);
+        node = context.getBean(InternalNode.class);
         context.getBean(Counter.class).increment();
     }
 

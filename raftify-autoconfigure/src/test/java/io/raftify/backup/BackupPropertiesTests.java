@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.member.FreePorts;
 import io.raftify.node.InvalidSettingException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +107,7 @@ class BackupPropertiesTests {
     void aMemberInMemoryWarnsThatItHasNoBackups() {
         member().withPropertyValues("raftify.storage.type=memory")
                 .run(context -> assertThat(
-                                context.getBean(RaftNode.class).warnings().get("backupFailing"))
+                                context.getBean(InternalNode.class).warnings().get("backupFailing"))
                         .contains("memory"));
     }
 
@@ -144,7 +144,7 @@ class BackupPropertiesTests {
         Files.createDirectories(literal.resolve("shop"));
 
         member().withPropertyValues("raftify.backup.location=" + literal).run(context -> {
-            RaftNode node = context.getBean(RaftNode.class);
+            InternalNode node = context.getBean(InternalNode.class);
             assertThat(node.warnings().get("backupLocation")).contains("literally");
             assertThat(node.operatorWarnings()).doesNotContainKey("backupLocation");
         });

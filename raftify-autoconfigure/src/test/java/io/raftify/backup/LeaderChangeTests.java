@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.ClusterChange;
 import io.raftify.node.OutcomeUnknownException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import io.raftify.testing.LocalMembers;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -174,8 +174,8 @@ class LeaderChangeTests {
         assertThat(schedules).extracting(BackupSchedule::failures).containsOnly(0L);
     }
 
-    private static RaftNode node(int member) {
-        return members.context("n" + member).getBean(RaftNode.class);
+    private static InternalNode node(int member) {
+        return members.context("n" + member).getBean(InternalNode.class);
     }
 
     private static void lead(int member) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftify.console.Diagnosis.Severity;
 import io.raftify.console.Maintenance.Plan;
-import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.Role;
 import io.raftify.node.StorageStatus;
+import io.raftify.seam.Impairment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

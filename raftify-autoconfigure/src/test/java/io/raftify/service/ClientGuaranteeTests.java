@@ -19,7 +19,7 @@ import io.raftify.client.wire.Answer;
 import io.raftify.client.wire.Failure;
 import io.raftify.client.wire.Invocation;
 import io.raftify.client.wire.Retry;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -234,7 +234,7 @@ class ClientGuaranteeTests {
 
     @Test
     void commandsInASessionStoreNoKeyAndBelongToTheirSecret() {
-        RaftNode node = shop.context().getBean(RaftNode.class);
+        InternalNode node = shop.context().getBean(InternalNode.class);
         long keys = node.keyRetention().keys();
         try (RawStream stream = shop.open()) {
             assertThat(Stream.of("a", "a", "b"))
@@ -251,7 +251,7 @@ class ClientGuaranteeTests {
 
     @Test
     void onlyTheFirstCallOfACommandStoresAKey() {
-        RaftNode node = shop.context().getBean(RaftNode.class);
+        InternalNode node = shop.context().getBean(InternalNode.class);
         long keys = node.keyRetention().keys();
         try (ClusterConnection connection = connect(shop)) {
             assertThat(Stream.generate(() -> add(connection, MINUTE).getJson()).limit(3))

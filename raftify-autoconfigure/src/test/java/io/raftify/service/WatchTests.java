@@ -32,6 +32,7 @@ import io.raftify.replication.EventDelivery;
 import io.raftify.replication.Resync;
 import io.raftify.replication.StateWatch;
 import io.raftify.replication.events.EventFeed;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -264,7 +265,7 @@ class WatchTests {
                 member,
                 new UnaryRules(member),
                 new MemberReports(
-                        member.getBean(RaftNode.class),
+                        member.getBean(InternalNode.class),
                         new ServiceAddresses(null, member),
                         List::of,
                         member.getEnvironment()),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.PacedCluster;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import io.raftify.storage.SmallDisk;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +45,7 @@ class BacklogWithTablesTests {
     void followerInstallsTheLeadersTablesAfterALongQuery(String store) throws Exception {
         try (SmallDisk volume = SmallDisk.mount(directory.resolve("n3"), VOLUME_MEGABYTES);
                 PacedCluster cluster = new PacedCluster(directory, settings -> settings.storageType(store))) {
-            RaftNode follower = cluster.member("n3").node;
+            InternalNode follower = cluster.member("n3").node;
             fillTables(cluster);
             long tableFile = follower.tableSpace().fileBytes();
             assertThat(tableFile).isBetween(200_000_000L, 210L << 20);

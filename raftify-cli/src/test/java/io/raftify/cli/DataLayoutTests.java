@@ -16,6 +16,7 @@ import io.raftify.node.PeerAddress;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.replication.StoredMap;
+import io.raftify.seam.InternalNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -144,7 +145,7 @@ class DataLayoutTests {
     void storesRestoresAndMigrationsStayInTheLayout(String store, String nextStore, String logFile) throws IOException {
         try (CreatedFiles created = new CreatedFiles(root)) {
             ByteArrayOutputStream backup = new ByteArrayOutputStream();
-            try (RaftNode node = create("first", store)) {
+            try (InternalNode node = create("first", store)) {
                 node.start();
                 append(node, "saved");
                 node.snapshot().join();
@@ -154,7 +155,7 @@ class DataLayoutTests {
             succeeds("migrate", root.resolve("first"), root.resolve("migrated"), "--to", nextStore);
             succeeds(
                     "restore", Files.write(root.resolve("backup.zip"), backup.toByteArray()), root.resolve("unpacked"));
-            try (RaftNode node = create("downloaded", store)) {
+            try (InternalNode node = create("downloaded", store)) {
                 node.restoreIfEmpty("backup", out -> {
                     try {
                         backup.writeTo(out);
@@ -206,8 +207,8 @@ class DataLayoutTests {
         }
     }
 
-    private RaftNode create(String dataDir, String store) {
-        return RaftNode.create(
+    private InternalNode create(String dataDir, String store) {
+        return (InternalNode) RaftNode.create(
                 RaftNodeSettings.builder()
                         .nodeId("n1")
                         .clusterName("raftify")
@@ -232,8 +233,8 @@ class DataLayoutTests {
         return "--raftify.cluster.peers." + id + "=127.0.0.1:" + FreePorts.one();
     }
 
-    private static RaftNode node(WebMember member) {
-        return member.context().getBean(RaftNode.class);
+    private static InternalNode node(WebMember member) {
+        return member.context().getBean(InternalNode.class);
     }
 
     private static List<String> unknown(Set<String> paths) {

@@ -14,8 +14,8 @@ import io.raftify.annotation.ReplicatedTimer;
 import io.raftify.node.DiskFullException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.StoredMap;
+import io.raftify.seam.InternalNode;
 import io.raftify.storage.SmallDisk;
 import io.raftify.testing.LocalMembers;
 import java.nio.file.Path;
@@ -86,9 +86,9 @@ final class FullDiskCluster {
         return new WebMember(members.context(name));
     }
 
-    List<RaftNode> nodes() {
+    List<InternalNode> nodes() {
         return disks.keySet().stream()
-                .map(name -> members.context(name).getBean(RaftNode.class))
+                .map(name -> members.context(name).getBean(InternalNode.class))
                 .toList();
     }
 

@@ -8,8 +8,8 @@ import io.raftify.cli.FullDiskCluster.Orders;
 import io.raftify.node.DiskFullException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -248,7 +248,7 @@ class FullDiskTests {
         cluster.awaitSpaceOnAll();
         long stoppedAt = node("n3").status().lastIndex();
         cluster.member("n3").close();
-        List<RaftNode> running = List.of(node("n1"), node("n2"));
+        List<InternalNode> running = List.of(node("n1"), node("n2"));
         eventually().until(() -> {
             retry(() -> cluster.orders().add(1, TEXT));
             running.forEach(node -> node.snapshot().join());
@@ -301,11 +301,11 @@ class FullDiskTests {
         cluster.awaitSpaceOnAll();
     }
 
-    private RaftNode node(String name) {
-        return cluster.member(name).context().getBean(RaftNode.class);
+    private InternalNode node(String name) {
+        return cluster.member(name).context().getBean(InternalNode.class);
     }
 
-    private RaftNode node() {
+    private InternalNode node() {
         return cluster.nodes().get(0);
     }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.InsecureChannelCredentials;
 import io.raftify.client.RaftClient;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class KeysTests {
                         InsecureChannelCredentials.create(),
                         Duration.ofMinutes(1),
                         channel -> {})) {
-            RaftNode node = member.context().getBean(RaftNode.class);
+            InternalNode node = member.context().getBean(InternalNode.class);
             client.call("names.add", "[\"generated\"]");
             assertThat(member.succeeds("keys").out())
                     .as("a generated key is short-lived")

@@ -12,6 +12,8 @@ import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.ProposalRejectedException;
 import io.raftify.node.RaftNode;
+import io.raftify.node.RaftNodeSettings;
+import io.raftify.node.StateMachine;
 import io.raftify.replication.CommandOutcomes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.util.FileSystemUtils;
 
 /** Three members of preview 1: n1 has no snapshot, n2 an early one, n3 one that covers its whole log. */
@@ -100,6 +106,25 @@ class MigratedClusterTests {
             assertThat(ledger.pay("expired", 1, Set.of())).isEqualTo(1116);
             assertThat(ledger.pay("expired", 1, Set.of())).isEqualTo(1116);
             assertState(cluster, ledger.state());
+        }
+    }
+
+    @Test
+    void membersWithAWrappedStateMachineRecognizeOldKeys() {
+        try (LocalCluster cluster = new LocalCluster(
+                WrappedApplication.class, data, FreePorts.find(3), NO_WEB, "--raftify.format.max-level=4")) {
+            assertRetriesChangeNothing(cluster);
+        }
+    }
+
+    /** Its wrapper forwards every method of {@link StateMachine}, and implements nothing else. */
+    @Import(LocalCluster.LedgerApplication.class)
+    static class WrappedApplication {
+
+        @Bean
+        RaftNode raftNode(RaftNodeSettings settings, StateMachine ofBeans) {
+            return RaftNode.create(
+                    settings, ProxyFactory.getProxy(StateMachine.class, new SingletonTargetSource(ofBeans)));
         }
     }
 

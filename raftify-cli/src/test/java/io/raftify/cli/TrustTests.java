@@ -14,9 +14,9 @@ import io.raftify.cli.DataDirectories.Run;
 import io.raftify.member.FreePorts;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.replication.StoredMap;
+import io.raftify.seam.InternalNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -537,8 +537,8 @@ class TrustTests {
         return web(id).context().getBean(Shop.class);
     }
 
-    private RaftNode node(String id) {
-        return web(id).context().getBean(RaftNode.class);
+    private InternalNode node(String id) {
+        return web(id).context().getBean(InternalNode.class);
     }
 
     private NodeStatus status(String id) {

@@ -7,6 +7,7 @@ import io.raftify.benchmarks.harness.Ports;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.shop.app.JournalBank;
+import io.raftify.seam.InternalNode;
 
 /** The heap and the table file of one member whose journal cannot be sent, because nothing listens at the database's port. */
 final class JournalBacklog {
@@ -32,7 +33,8 @@ final class JournalBacklog {
                 long unsent = member.call(
                         host -> host.bean(JournalBank.Transfers.class).unsent());
                 long heap = member.call(Host::liveHeap);
-                long file = member.call(host -> host.node().tableSpace().fileBytes());
+                long file = member.call(
+                        host -> ((InternalNode) host.node()).tableSpace().fileBytes());
                 table.add(
                         "A backlog of %,d entries".formatted(unsent),
                         "%,.0f MB of live heap, %,.0f MB of table file".formatted(heap / 1e6, file / 1e6));

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.node.ClusterChange;
 import io.raftify.node.OverloadedException;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import io.raftify.test.ApplicationVersion;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterClient;
@@ -47,7 +47,7 @@ class BusyBeyondCapacityTests {
 
     @Test
     void burstOnAllMembersIsPartlyRefusedAndDeposesNobody(RaftCluster cluster) {
-        RaftNode leader = cluster.leader().bean(RaftNode.class);
+        InternalNode leader = cluster.leader().bean(InternalNode.class);
         long term = leader.status().term();
         List<Workshop> members = onAllMembers(cluster);
         CompletableFuture<Arrivals> queries = new Arrivals(members, (shop, id) -> shop.count()).inBackground(10, 25);
@@ -122,7 +122,7 @@ class BusyBeyondCapacityTests {
         assertThat(calls.outcomes()).containsOnlyKeys("OutcomeUnknownException", "OverloadedException");
         endQuery();
 
-        await().atMost(MINUTE).until(() -> leader.bean(RaftNode.class).pendingProposals() == 0);
+        await().atMost(MINUTE).until(() -> leader.bean(InternalNode.class).pendingProposals() == 0);
         assertThat(caller.count().join() - 1).isBetween(1, 200);
     }
 
@@ -132,7 +132,7 @@ class BusyBeyondCapacityTests {
         calls.atRate(50, 1).atRate(300, 4);
 
         CompletableFuture<Void> handOver = cluster.leader()
-                .bean(RaftNode.class)
+                .bean(InternalNode.class)
                 .change(ClusterChange.lead(cluster.follower().id()), MINUTE);
         calls.atRate(300, 5);
         handOver.join();

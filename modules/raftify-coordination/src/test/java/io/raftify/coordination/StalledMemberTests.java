@@ -13,8 +13,8 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.leadership.LeaderChanged;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.observe.SlowCallLog;
+import io.raftify.seam.InternalNode;
 import io.raftify.test.ApplicationVersion;
 import io.raftify.test.RaftCluster;
 import io.raftify.test.RaftClusterNode;
@@ -332,7 +332,7 @@ class StalledMemberTests {
 
     /** The object whose monitor a leader needs for each append. */
     private static Object admissionOf(RaftClusterNode node) {
-        Object runs = Objects.requireNonNull(ReflectionTestUtils.getField(node.bean(RaftNode.class), "runs"));
+        Object runs = Objects.requireNonNull(ReflectionTestUtils.getField(node.bean(InternalNode.class), "runs"));
         Object part = Objects.requireNonNull(ReflectionTestUtils.invokeMethod(runs, "running"));
         for (String field : List.of("calls", "intake", "next", "log")) {
             part = Objects.requireNonNull(ReflectionTestUtils.getField(part, field));
@@ -351,7 +351,7 @@ class StalledMemberTests {
     /** Returns once the leader's apply thread waits for a report, with that command in hand. */
     private <T> Future<T> startBehindReport(RaftClusterNode leader, Callable<T> command) {
         awaitIdleLog(leader);
-        RaftNode node = leader.bean(RaftNode.class);
+        InternalNode node = leader.bean(InternalNode.class);
         long before = node.applyingIndex();
         var unused = startReport(leader);
         Future<T> call = threads.submit(command);
@@ -393,7 +393,7 @@ class StalledMemberTests {
             for (RaftClusterNode healthy : others(sick)) {
                 assertThat(counter(healthy).count()).isEqualTo(4);
                 assertThat(Readiness.of(healthy.status()).ready()).isTrue();
-                assertThat(healthy.bean(RaftNode.class).stalledMembers()).containsOnlyKeys(sick.id());
+                assertThat(healthy.bean(InternalNode.class).stalledMembers()).containsOnlyKeys(sick.id());
             }
         });
         await().during(LONG_ENOUGH)

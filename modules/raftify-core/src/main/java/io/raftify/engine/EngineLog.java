@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import io.raftify.node.TimingListener;
+import io.raftify.seam.TimingListener;
 import io.raftify.storage.MemberStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -16,7 +16,7 @@ import io.raftify.member.consensus.Outcome;
 import io.raftify.member.consensus.Replica;
 import io.raftify.member.consensus.ReplicaTables;
 import io.raftify.member.dedup.ExactlyOnce;
-import io.raftify.node.TimingListener.Step;
+import io.raftify.seam.TimingListener.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;

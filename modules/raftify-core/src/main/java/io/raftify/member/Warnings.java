@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The sources that were registered with {@link io.raftify.node.RaftNode#addWarning}, or those of {@code addNotice}. Thread-safe. */
+/** The sources that were registered with {@link io.raftify.seam.InternalNode#addWarning}, or those of {@code addNotice}. Thread-safe. */
 @NullMarked
 final class Warnings {
 

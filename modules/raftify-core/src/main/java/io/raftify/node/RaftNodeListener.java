@@ -28,6 +28,6 @@ public interface RaftNodeListener {
     /** The log says that other members belong to the cluster than before, by node id. */
     default void membersChanged(Set<String> voters, Set<String> learners) {}
 
-    /** Another member announced something else than before; see {@link RaftNode#announced}. */
+    /** What another member tells its peers about its application has changed. Only raftify can read that content. */
     default void announced(String nodeId) {}
 }

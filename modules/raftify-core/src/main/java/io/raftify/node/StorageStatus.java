@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code none}, it is lost when the process ends
  * @param directory the data directory; null for a store without one
  * @param formatVersion of what is on disk
- * @param sizeBytes bytes in use by the log; see {@link RaftNode#tableSpace()} for the tables
+ * @param sizeBytes bytes in use by the log, without the tables
  * @param full why no more entries are taken, if the disk is short of room; see {@link RaftNodeSettings#minFreeSpace()}
  */
 public record StorageStatus(

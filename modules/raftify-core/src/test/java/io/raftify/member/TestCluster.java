@@ -14,10 +14,10 @@ import io.raftify.node.NoLeaderException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.OutcomeUnknownException;
 import io.raftify.node.PeerAddress;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.ReadUnavailableException;
 import io.raftify.node.StateMachine;
+import io.raftify.seam.InternalNode;
 import io.raftify.storage.MemberStore;
 import io.raftify.storage.TermAndVote;
 import io.raftify.transport.FaultyTransport;
@@ -284,7 +284,7 @@ public final class TestCluster implements AutoCloseable {
 
         public final String name;
         public final Ledger ledger = new Ledger();
-        public final RaftNode node;
+        public final InternalNode node;
         private FaultyTransport transport;
         private MemberStore store;
 

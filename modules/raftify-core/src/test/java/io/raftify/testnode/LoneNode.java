@@ -1,23 +1,23 @@
 package io.raftify.testnode;
 
 import io.raftify.node.CallKey;
-import io.raftify.node.ClientCall;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.CompactionReport;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.FormatStatus;
-import io.raftify.node.Impairment;
-import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.KeyRetention;
 import io.raftify.node.ProposalRejectedException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.ReadBound;
 import io.raftify.node.RepairEvent;
 import io.raftify.node.RepairSettings;
-import io.raftify.node.TableSpace;
-import io.raftify.node.TimingListener;
+import io.raftify.seam.ClientCall;
+import io.raftify.seam.Impairment;
+import io.raftify.seam.InternalNode;
+import io.raftify.seam.KeyBudget;
+import io.raftify.seam.KeyRetention;
+import io.raftify.seam.TableSpace;
+import io.raftify.seam.TimingListener;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,9 +31,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The base of a {@link RaftNode} that has neither peers nor a disk. A subclass decides how proposals and reads reach its state machine. */
+/** The base of a {@link InternalNode} that has neither peers nor a disk. A subclass decides how proposals and reads reach its state machine. */
 @NullMarked
-public abstract class LoneNode implements RaftNode {
+public abstract class LoneNode implements InternalNode {
 
     private volatile boolean paused;
 

@@ -5,6 +5,7 @@ import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.IsolatedListeners;
 import io.raftify.replication.events.RemoteEvents;
+import io.raftify.replication.scan.InternalNodes;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -86,7 +87,7 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
             return;
         }
         context.getBeanProvider(RaftNode.class).ifUnique(node -> {
-            node.addNotice("inexactValues", afterApply.feed()::warning);
+            InternalNodes.of(node).addNotice("inexactValues", afterApply.feed()::warning);
             afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver);
         });
     }

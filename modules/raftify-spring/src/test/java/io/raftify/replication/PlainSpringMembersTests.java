@@ -23,6 +23,7 @@ import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
 import io.raftify.replication.admission.CommandAdmission;
 import io.raftify.replication.support.Proxies;
+import io.raftify.seam.InternalNode;
 import io.raftify.seam.Referee;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -280,7 +281,7 @@ class PlainSpringMembersTests {
                 .join();
     }
 
-    private static RaftNode node(AnnotationConfigApplicationContext context) {
-        return context.getBean(RaftNode.class);
+    private static InternalNode node(AnnotationConfigApplicationContext context) {
+        return context.getBean(InternalNode.class);
     }
 }

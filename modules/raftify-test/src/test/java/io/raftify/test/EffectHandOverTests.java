@@ -9,9 +9,9 @@ import io.raftify.annotation.LeaderEffect;
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.wire.AnnouncedTasks;
+import io.raftify.seam.InternalNode;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +109,7 @@ class EffectHandOverTests {
         eventually(() -> cluster.nodes().stream()
                 .filter(node -> !node.equals(former))
                 .allMatch(node -> isRunningEffects(node, former)));
-        assertThat(former.bean(RaftNode.class).handOverLeadership(Duration.ofMinutes(1)))
+        assertThat(former.bean(InternalNode.class).handOverLeadership(Duration.ofMinutes(1)))
                 .isTrue();
 
         RaftClusterNode leader = cluster.awaitLeader();
@@ -122,7 +122,7 @@ class EffectHandOverTests {
     private static boolean isRunningEffects(RaftClusterNode observer, RaftClusterNode member) {
         try {
             return AnnouncedTasks.parseFrom(Objects.requireNonNull(
-                                    observer.bean(RaftNode.class).announced(member.id(), "tasks")))
+                                    observer.bean(InternalNode.class).announced(member.id(), "tasks")))
                             .getRunningCount()
                     > 0;
         } catch (InvalidProtocolBufferException unreadable) {
@@ -138,7 +138,7 @@ class EffectHandOverTests {
             shop.schedule("quick", from, from + 10_000, Duration.ofDays(1), null);
         }
         cluster.awaitAgreement();
-        cluster.leader().bean(RaftNode.class).snapshot().join();
+        cluster.leader().bean(InternalNode.class).snapshot().join();
         cluster.kill(cluster.nodes().toArray(RaftClusterNode[]::new));
         cluster.restore();
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.node.ClusterChange;
 import io.raftify.node.ClusterClock;
 import io.raftify.node.RaftException;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.ReplicatedBeans;
+import io.raftify.seam.InternalNode;
 import io.raftify.test.TaskWorkload.Shop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -254,8 +254,8 @@ final class TaskRounds implements AutoCloseable {
         return cluster.leader().bean(Shop.class);
     }
 
-    private static RaftNode node(RaftClusterNode member) {
-        return member.bean(RaftNode.class);
+    private static InternalNode node(RaftClusterNode member) {
+        return member.bean(InternalNode.class);
     }
 
     private <T> T retry(Callable<T> call) {

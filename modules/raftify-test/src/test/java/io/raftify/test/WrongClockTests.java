@@ -3,7 +3,7 @@ package io.raftify.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
@@ -51,8 +51,9 @@ class WrongClockTests {
             assertHeld(name);
             assertLockLastsTenMinutes(name + "skewed", wrong);
             await().atMost(DEADLINE)
-                    .untilAsserted(() -> assertThat(wrong.bean(RaftNode.class).clockSkew())
-                            .isCloseTo(Duration.ofHours(hours), Duration.ofMinutes(1)));
+                    .untilAsserted(
+                            () -> assertThat(wrong.bean(InternalNode.class).clockSkew())
+                                    .isCloseTo(Duration.ofHours(hours), Duration.ofMinutes(1)));
             cluster.skew(wrong, Duration.ZERO);
         }
     }
@@ -83,13 +84,14 @@ class WrongClockTests {
         cluster.restart(all);
         for (RaftClusterNode node : all) {
             await().atMost(DEADLINE)
-                    .untilAsserted(() -> assertThat(node.bean(RaftNode.class).clusterTimeLead())
-                            .isGreaterThan(Duration.ofMinutes(50)));
+                    .untilAsserted(
+                            () -> assertThat(node.bean(InternalNode.class).clusterTimeLead())
+                                    .isGreaterThan(Duration.ofMinutes(50)));
         }
 
         assertLockLastsTenMinutes("ahead", cluster.follower());
 
         cluster.advance(Duration.ofHours(101));
-        assertThat(cluster.leader().bean(RaftNode.class).clusterTimeLead()).isLessThan(Duration.ofMinutes(1));
+        assertThat(cluster.leader().bean(InternalNode.class).clusterTimeLead()).isLessThan(Duration.ofMinutes(1));
     }
 }

@@ -233,10 +233,10 @@ final class DataRecorder {
         try (RaftClient client =
                 new RaftClient(List.of(address), InsecureChannelCredentials.create(), Duration.ofMinutes(1))) {
             Callable<Long> bytesStoredWithKey = () -> {
-                long before = node.keyBudget().resultBytes();
+                long before = (long) InternalCalls.call(node, "keyBudget", "resultBytes");
                 client.call("catalog.visit", "[]");
                 node.readIndex(LocalCluster.TIMEOUT).join();
-                return node.keyBudget().resultBytes() - before;
+                return (long) InternalCalls.call(node, "keyBudget", "resultBytes") - before;
             };
             await().atMost(LocalCluster.TIMEOUT).until(bytesStoredWithKey, bytes -> bytes > 0);
             await().atMost(LocalCluster.TIMEOUT).until(bytesStoredWithKey, bytes -> bytes == 0);

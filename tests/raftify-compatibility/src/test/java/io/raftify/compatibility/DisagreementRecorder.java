@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -172,7 +173,7 @@ final class DisagreementRecorder {
 
         cluster.start(OLD_FEE, "n2");
         patiently("n3 stops serving")
-                .until(() -> cluster.node("n1").divergedPeers().contains("n3"));
+                .until(() -> ((Set<?>) InternalCalls.call(cluster.node("n1"), "divergedPeers")).contains("n3"));
         cluster.assertAnswer(cluster.content("n1"), "n2");
 
         assertThat(save(DIVERGED).resolve("n3/diverged/not-serving.txt"))

@@ -150,6 +150,10 @@ final class ReleasedSuite {
                 new ArrayList<>(List.of(results.toString(), System.getProperty(TAGS_PROPERTY, "!slow")));
         arguments.addAll(classes);
         List<Path> entries = new ArrayList<>(classPath.of(module));
+        Path own = classPath.output(module, "test-classes");
+        entries.set(
+                entries.indexOf(own),
+                new SeamLinks().redirect(own, reports().resolve(module).resolve("target/test-classes")));
         entries.add(0, testNodes());
         entries.add(launcher);
         ProcessBuilder tests = Jvm.command(entries, options, TestLauncher.class, arguments)

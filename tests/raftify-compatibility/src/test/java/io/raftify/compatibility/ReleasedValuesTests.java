@@ -72,6 +72,7 @@ class ReleasedValuesTests {
         System.out.println("-Draftify.test.seed=" + SEED);
         ReleaseBuild build = ReleaseBuild.latest();
         List<Path> lastRelease = withKotlin(build.recorderClassPath(), build);
+        lastRelease.add(new SeamLinks().writeJar(Path.of("target", "seam.jar").toAbsolutePath()));
         List<Path> current = withKotlin(Jvm.classPath(), build);
         Generator generator = new Generator(SEED);
         for (int round = 1; round <= ROUNDS; round++) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftify.node.DeploymentStatus;
 import io.raftify.node.RaftException;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,7 +134,7 @@ class StoredDisagreementTests {
 
             cluster.assertAnswer(content, "n2");
             patiently("n3 is repaired").until(() -> {
-                if (cluster.node("n1").divergedPeers().contains("n3")) {
+                if (((InternalNode) cluster.node("n1")).divergedPeers().contains("n3")) {
                     cluster.node("n3")
                             .repair(LocalCluster.TIMEOUT)
                             .exceptionally(busy -> null)

@@ -8,6 +8,7 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
 import io.raftify.replication.UnsupportedCommandException;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -198,7 +199,7 @@ class StoredTablesDataTests {
             assertThat(cluster.context(id).getBean(Journal.class).content())
                     .as(id)
                     .isEqualTo(Files.readAllLines(baseline.resolve("journal.txt")));
-            assertThat(cluster.node(id).keyBudget().policy()).isEqualTo(DataRecorder.LASTING_KEYS);
+            assertThat(((InternalNode) cluster.node(id)).keyBudget().policy()).isEqualTo(DataRecorder.LASTING_KEYS);
             Features features = cluster.context(id).getBean(Features.class);
             assertThat(features.content(DataRecorder.FEATURE_KEYS))
                     .as(id)

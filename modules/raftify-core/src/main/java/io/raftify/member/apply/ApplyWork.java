@@ -68,12 +68,12 @@ public final class ApplyWork {
         readings.addLast(new Reading(now, totalNanos.get(), blockedNanos.get()));
     }
 
-    /** See {@link io.raftify.node.RaftNode#applyUtilization}. */
+    /** See {@link io.raftify.seam.InternalNode#applyUtilization}. */
     public double utilization() {
         return shareOf(Reading::totalNanos);
     }
 
-    /** See {@link io.raftify.node.RaftNode#applyBlocked}. */
+    /** See {@link io.raftify.seam.InternalNode#applyBlocked}. */
     public double blocked() {
         return shareOf(Reading::blockedNanos);
     }

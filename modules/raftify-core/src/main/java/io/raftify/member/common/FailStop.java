@@ -58,7 +58,7 @@ public class FailStop {
         return describe(Failure::reason);
     }
 
-    /** See {@link io.raftify.node.RaftNode#redactedFailure}. */
+    /** See {@link io.raftify.seam.InternalNode#redactedFailure}. */
     public @Nullable String redactedReason() {
         return describe(Failure::redacted);
     }

@@ -6,7 +6,7 @@ import io.raftify.member.calls.CallParts;
 import io.raftify.member.common.MemberContext;
 import io.raftify.member.consensus.Consensus;
 import io.raftify.member.peers.PeerParts;
-import io.raftify.node.KeyRetention;
+import io.raftify.seam.KeyRetention;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

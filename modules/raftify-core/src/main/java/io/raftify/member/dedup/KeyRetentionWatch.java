@@ -1,8 +1,8 @@
 package io.raftify.member.dedup;
 
-import io.raftify.node.KeyBudget;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.KeyRetention;
+import io.raftify.seam.KeyBudget;
+import io.raftify.seam.KeyRetention;
 import java.time.Duration;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

@@ -2,7 +2,7 @@ package io.raftify.member.dedup;
 
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Key;
-import io.raftify.node.KeyBudget;
+import io.raftify.seam.KeyBudget;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;

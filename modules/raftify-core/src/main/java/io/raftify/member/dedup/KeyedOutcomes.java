@@ -3,7 +3,7 @@ package io.raftify.member.dedup;
 import com.google.protobuf.ByteString;
 import io.raftify.member.consensus.Outcome;
 import io.raftify.member.wire.Key;
-import io.raftify.node.KeyBudget;
+import io.raftify.seam.KeyBudget;
 import io.raftify.seam.MigratedKeys;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

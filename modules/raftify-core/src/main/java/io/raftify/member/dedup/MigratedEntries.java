@@ -72,7 +72,8 @@ public final class MigratedEntries {
         if (!keyed.hasMigratedKeys()) {
             return null;
         }
-        byte[] name = Referee.of(stateMachine).migratedKeyName(entry.getCommand().toByteArray());
+        byte[] name =
+                Referee.of(stateMachine).migratedKeyName(entry.getCommand().toByteArray());
         if (name == null) {
             return null;
         }

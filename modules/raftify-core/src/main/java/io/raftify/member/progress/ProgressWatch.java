@@ -303,7 +303,7 @@ public final class ProgressWatch implements AutoCloseable {
         return latest.stalled().containsKey(member);
     }
 
-    /** See {@link io.raftify.node.RaftNode#stalledMembers}. */
+    /** See {@link io.raftify.seam.InternalNode#stalledMembers}. */
     public Map<String, String> stalledMembers() {
         Map<String, String> described = new TreeMap<>();
         latest.stalled().forEach((member, obstacle) -> {

@@ -38,7 +38,7 @@ public final class Timing {
         return new Timing(electionTimeout, unit, shortestPatience(unit));
     }
 
-    /** See {@link io.raftify.node.RaftNode#stepAsideAfter}. */
+    /** See {@link io.raftify.seam.InternalNode#stepAsideAfter}. */
     public Timing withFirstPatience(Duration patience) {
         Duration shortest = Duration.ofNanos(shortestPatience());
         if (patience.compareTo(shortest) < 0) {

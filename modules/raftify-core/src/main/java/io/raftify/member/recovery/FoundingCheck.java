@@ -41,7 +41,7 @@ public final class FoundingCheck {
     private volatile boolean asking;
     private volatile long nextTry = System.nanoTime();
 
-    /** @param guard see {@link io.raftify.node.RaftNode#guardFounding}; null if there is none */
+    /** @param guard see {@link io.raftify.seam.InternalNode#guardFounding}; null if there is none */
     FoundingCheck(MemberContext context, PeerParts peers, @Nullable Supplier<@Nullable String> guard) {
         this.self = context.self();
         this.identity = peers.identity();

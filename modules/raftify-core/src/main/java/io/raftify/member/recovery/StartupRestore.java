@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link io.raftify.node.RaftNode#restoreIfEmpty}. {@link DataLayout#PENDING_RESTORE} is the first entry of the data
+ * Implements {@link io.raftify.seam.InternalNode#restoreIfEmpty}. {@link DataLayout#PENDING_RESTORE} is the first entry of the data
  * directory and is deleted last, so the next start can undo or finish a restore that was killed.
  */
 public final class StartupRestore {

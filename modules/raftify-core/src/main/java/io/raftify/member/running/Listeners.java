@@ -4,7 +4,7 @@ import io.raftify.member.common.MemberThreads;
 import io.raftify.member.consensus.Membership;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.RepairEvent;
-import io.raftify.node.TimingListener;
+import io.raftify.seam.TimingListener;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;

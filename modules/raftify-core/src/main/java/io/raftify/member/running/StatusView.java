@@ -17,11 +17,11 @@ import io.raftify.member.recovery.Backups;
 import io.raftify.member.recovery.FounderGuard;
 import io.raftify.member.recovery.NewCluster;
 import io.raftify.member.wire.MemberReport;
-import io.raftify.node.Impairment;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.Role;
+import io.raftify.seam.Impairment;
 import io.raftify.storage.MemberStore;
 import java.time.Duration;
 import java.util.Map;
@@ -147,7 +147,7 @@ final class StatusView {
         return warnings;
     }
 
-    /** See {@link io.raftify.node.RaftNode#impairedMembers}. */
+    /** See {@link io.raftify.seam.InternalNode#impairedMembers}. */
     Map<String, Impairment> impairedMembers() {
         Map<String, Impairment> impaired = new TreeMap<>();
         addImpairment(impaired, settings.nodeId(), diskIdentity.reentering(), room.refusal() != null);

@@ -7,7 +7,7 @@ import io.raftify.member.Ledger;
 import io.raftify.member.LoggedWarnings;
 import io.raftify.member.wire.Entry;
 import io.raftify.member.wire.Key;
-import io.raftify.node.KeyRetention;
+import io.raftify.seam.KeyRetention;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -19,12 +19,12 @@ import io.raftify.node.CallKey;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.KeyPolicy;
 import io.raftify.node.OverloadedException;
-import io.raftify.node.RaftNode;
 import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.InternalNode;
 import io.raftify.seam.MigratedKeys;
 import io.raftify.seam.Referee;
 import java.io.ByteArrayInputStream;
@@ -221,7 +221,7 @@ class StoredKeysTests {
     @Test
     void policyAndKeysSurviveARestartOfTheCluster(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
-            RaftNode node = cluster.follower().node;
+            InternalNode node = cluster.follower().node;
             propose(node, "key0").join();
             await().atMost(DEADLINE)
                     .ignoreExceptions()
@@ -273,7 +273,7 @@ class StoredKeysTests {
     @Test
     void idleLeaderRemovesExpiredKeysAndThenAppendsNothing(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
-            RaftNode node = cluster.leader().node;
+            InternalNode node = cluster.leader().node;
             await().atMost(DEADLINE)
                     .ignoreExceptions()
                     .until(() -> !node.upgradeFormat(DEADLINE).join());
@@ -295,7 +295,7 @@ class StoredKeysTests {
         }
     }
 
-    private static CompletableFuture<byte[]> propose(RaftNode node, String key) {
+    private static CompletableFuture<byte[]> propose(InternalNode node, String key) {
         return node.propose(key.getBytes(UTF_8), new CallKey(key.getBytes(UTF_8), 1, new byte[0]), DEADLINE);
     }
 

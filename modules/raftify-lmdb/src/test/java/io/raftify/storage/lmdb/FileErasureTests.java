@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftify.member.ErasureContract;
 import io.raftify.member.TestCluster;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +28,7 @@ class FileErasureTests extends ErasureContract {
     void theTableFileShrinksByItselfAfterMostEntriesAreDeleted() throws Exception {
         try (TestCluster cluster = cluster(1).startAll()) {
             awaitTables(cluster);
-            RaftNode node = cluster.leader().node;
+            InternalNode node = cluster.leader().node;
             run(node, "put orders kept value");
             for (int from = 0; from < ENTRIES; from += 500) {
                 run(node, batch(from, "put orders %d " + "v".repeat(120)));

@@ -12,6 +12,7 @@ import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.InternalNode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -47,7 +48,7 @@ class ManyKeysTests {
                 .peers(Map.of("n1", new PeerAddress("127.0.0.1", FreePorts.one())))
                 .build();
         Map<Integer, Long> sample = new HashMap<>();
-        try (RaftNode node = RaftNode.create(settings, new Counter())) {
+        try (InternalNode node = (InternalNode) RaftNode.create(settings, new Counter())) {
             node.start();
             long start = System.nanoTime();
             for (int from = 0; from < KEYS; from += IN_FLIGHT) {
@@ -65,7 +66,7 @@ class ManyKeysTests {
         System.out.printf(
                 "%,d bytes of tables%n",
                 FileUtils.sizeOfDirectory(directory.resolve("tables").toFile()));
-        try (RaftNode node = RaftNode.create(settings, new Counter())) {
+        try (InternalNode node = (InternalNode) RaftNode.create(settings, new Counter())) {
             node.start();
             sample.forEach((key, result) -> assertThat(call(node, key).join()).isEqualTo(result));
             assertThat(node.keyRetention().keys()).isEqualTo(KEYS);
@@ -74,7 +75,7 @@ class ManyKeysTests {
         }
     }
 
-    private static CompletableFuture<Long> call(RaftNode node, int key) {
+    private static CompletableFuture<Long> call(InternalNode node, int key) {
         byte[] name = ByteBuffer.allocate(32).putInt(key).array();
         return node.propose(name, new CallKey(name, 1, name), DEADLINE)
                 .thenApply(result -> ByteBuffer.wrap(result).getLong());

@@ -1,7 +1,7 @@
 package io.raftify.replication.atomic;
 
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
+import io.raftify.seam.InternalNode;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ final class SmallestHeap {
     private volatile long bytes = own;
 
     /** To be called before the member starts. */
-    void announce(RaftNode node) {
+    void announce(InternalNode node) {
         node.announce(PART, ByteBuffer.allocate(Long.BYTES).putLong(own).array());
         node.addListener(new RaftNodeListener() {
             @Override
@@ -39,7 +39,7 @@ final class SmallestHeap {
         });
     }
 
-    private void hear(RaftNode node, String peer) {
+    private void hear(InternalNode node, String peer) {
         byte[] heap = node.announced(peer, PART);
         if (heap != null && heap.length == Long.BYTES) {
             update(() -> peers.put(peer, ByteBuffer.wrap(heap).getLong()));

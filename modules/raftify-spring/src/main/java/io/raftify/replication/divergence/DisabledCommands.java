@@ -4,10 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.Role;
 import io.raftify.replication.wire.DisabledList;
 import io.raftify.replication.wire.DisabledReport;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public final class DisabledCommands {
             .thenComparingLong(DisabledList::getBuild)
             .thenComparing(list -> new TreeMap<>(list.getCommandsMap()).toString());
 
-    private @Nullable RaftNode member;
+    private @Nullable InternalNode member;
     private @Nullable Path file;
     private DisabledReport own = DisabledReport.getDefaultInstance();
     private boolean unsaved;
@@ -54,7 +54,7 @@ public final class DisabledCommands {
      *
      * @param directory null if nothing is stored
      */
-    synchronized void start(RaftNode member, long build, @Nullable Path directory) {
+    synchronized void start(InternalNode member, long build, @Nullable Path directory) {
         this.member = member;
         file = directory == null ? null : directory.resolve(DataLayout.DISABLED_COMMANDS);
         own = DisabledReport.newBuilder().setBuild(build).setList(load()).build();

@@ -3,12 +3,12 @@ package io.raftify.replication.divergence;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.internal.DataLayout;
 import io.raftify.node.NodeStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.node.Role;
 import io.raftify.replication.analysis.Setting;
 import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.wire.SettingsReport;
+import io.raftify.seam.InternalNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -112,7 +112,7 @@ public final class SharedSettings {
      *
      * @param changed runs after {@link #build()} has changed, and before any command
      */
-    synchronized void start(RaftNode member, Runnable changed) {
+    synchronized void start(InternalNode member, Runnable changed) {
         if (own.isEmpty()) {
             return;
         }
@@ -135,7 +135,7 @@ public final class SharedSettings {
         });
     }
 
-    private synchronized void hear(RaftNode member, NodeStatus status, Runnable changed) {
+    private synchronized void hear(InternalNode member, NodeStatus status, Runnable changed) {
         if (status.role() == Role.STOPPED || status.role() == Role.FAILED) {
             // It knows no peers, and a repair may be moving its files.
             return;
@@ -243,7 +243,7 @@ public final class SharedSettings {
         return SettingsReport.newBuilder().setCode(code).putAllShared(shared);
     }
 
-    private void announce(RaftNode member) {
+    private void announce(InternalNode member) {
         try {
             member.announce(PART, report().putAllOwn(own).build().toByteArray());
         } catch (IllegalArgumentException tooLarge) {

@@ -9,11 +9,13 @@ import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.JournalStatus;
+import io.raftify.replication.scan.InternalNodes;
 import io.raftify.replication.scan.Mocks;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.support.RestoreRehearsal;
 import io.raftify.replication.timers.StandInHandler;
 import io.raftify.replication.timers.TaskHandlers;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +56,7 @@ public final class Journals implements JournalRules {
     /** For the row of a position, the name of its receiver. */
     private final Map<PositionRow, String> rows = new HashMap<>();
 
-    private @Nullable RaftNode node;
+    private @Nullable InternalNode node;
 
     /** For the name of a journal, that of its receiver. */
     private final Map<String, String> receivers = new HashMap<>();
@@ -102,11 +104,11 @@ public final class Journals implements JournalRules {
             }
         }
         if (!connected.isEmpty() && !rehearsal) {
-            beanFactory.getBeanProvider(RaftNode.class).ifAvailable(this::watch);
+            beanFactory.getBeanProvider(RaftNode.class).ifAvailable(bean -> watch(InternalNodes.of(bean)));
         }
     }
 
-    private void watch(RaftNode member) {
+    private void watch(InternalNode member) {
         node = member;
         member.addWarning("journalMismatch", () -> join(connected.stream().map(each -> each.mismatch(member))));
         member.addWarning("journalBlocked", () -> join(connected.stream().map(each -> each.blockage(member))));
@@ -256,7 +258,7 @@ public final class Journals implements JournalRules {
 
     /** One reader for each journal. Empty without a member, and in a rehearsal. */
     public List<Supplier<JournalStatus>> status() {
-        RaftNode member = node;
+        InternalNode member = node;
         return member == null
                 ? List.of()
                 : connected.stream()

@@ -1,8 +1,8 @@
 package io.raftify.replication.observe;
 
 import io.raftify.node.RaftNodeListener;
-import io.raftify.node.TimingListener;
 import io.raftify.replication.observe.Stalls.Stall;
+import io.raftify.seam.TimingListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

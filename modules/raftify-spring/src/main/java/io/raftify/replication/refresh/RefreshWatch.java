@@ -1,7 +1,7 @@
 package io.raftify.replication.refresh;
 
-import io.raftify.node.RaftNode;
 import io.raftify.replication.analysis.Setting;
+import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ public final class RefreshWatch implements SmartApplicationListener {
             "org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent";
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(1);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final ReboundBeans beans;
     private final List<Setting> settings;
 
@@ -40,7 +40,7 @@ public final class RefreshWatch implements SmartApplicationListener {
     /** Whether a refresh binds one of the settings again. */
     private final boolean anyRebound;
 
-    private RefreshWatch(RaftNode node, ReboundBeans beans, List<Setting> settings) {
+    private RefreshWatch(InternalNode node, ReboundBeans beans, List<Setting> settings) {
         this.node = node;
         this.beans = beans;
         this.settings = settings;
@@ -50,7 +50,7 @@ public final class RefreshWatch implements SmartApplicationListener {
     }
 
     /** Watches for the refreshes that the startup check has missed or tolerated. Call it once, when all singletons exist. */
-    public static void start(ConfigurableApplicationContext context, RaftNode node, List<Setting> settings) {
+    public static void start(ConfigurableApplicationContext context, InternalNode node, List<Setting> settings) {
         if (settings.isEmpty()) {
             return;
         }

@@ -2,9 +2,9 @@ package io.raftify.replication.remote;
 
 import com.google.protobuf.ByteString;
 import io.raftify.client.wire.Retry;
-import io.raftify.node.ClientCall;
 import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.support.CallScope;
+import io.raftify.seam.ClientCall;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

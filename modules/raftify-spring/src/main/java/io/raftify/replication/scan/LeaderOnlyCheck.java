@@ -58,8 +58,9 @@ public final class LeaderOnlyCheck
     public void afterSingletonsInstantiated() {
         beanFactory
                 .getBeanProvider(RaftNode.class)
-                .ifUnique(node -> node.addWarning(
-                        "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
+                .ifUnique(node -> InternalNodes.of(node)
+                        .addWarning(
+                                "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
         Object next = beanFactory;
         while (next instanceof ConfigurableListableBeanFactory factory) {
             checkAll(factory);

@@ -28,6 +28,12 @@ public final class Mocks {
         return details.isMock() && !details.isSpy();
     }
 
+    /** Creates a mock of another type, which answers as this mock answers a call without a stub. */
+    static <T> T withDefaultAnswerOf(Object mock, Class<T> type) {
+        return Mockito.mock(
+                type, Mockito.mockingDetails(mock).getMockCreationSettings().getDefaultAnswer());
+    }
+
     private static boolean isUsable() {
         try {
             return !Mockito.mockingDetails("no mock").isMock();

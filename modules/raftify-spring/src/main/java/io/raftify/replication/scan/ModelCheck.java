@@ -14,6 +14,7 @@ import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
+import io.raftify.seam.InternalNode;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -82,7 +83,8 @@ final class ModelCheck {
                     aggregates);
         }
 
-        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(node -> {
+        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(bean -> {
+            InternalNode node = InternalNodes.of(bean);
             node.addNotice("inexactValues", inexact::warning);
             node.addNotice("inexactValues", codecs::warning);
             node.addNotice("inexactValues", state.storedMaps().inexact()::warning);

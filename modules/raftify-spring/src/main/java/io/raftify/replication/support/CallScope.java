@@ -1,6 +1,6 @@
 package io.raftify.replication.support;
 
-import io.raftify.node.ClientCall;
+import io.raftify.seam.ClientCall;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,11 @@ package io.raftify.replication.timers;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftify.node.NodeStatus;
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.hash.Sha256;
 import io.raftify.replication.upgrade.Announced;
 import io.raftify.replication.wire.AnnouncedTasks;
 import io.raftify.replication.wire.Schedule;
+import io.raftify.seam.InternalNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -27,11 +27,11 @@ final class PeerTasks {
     /** Members hear from each other at least once a second. */
     private static final Duration SILENT = Duration.ofSeconds(2);
 
-    private final RaftNode node;
+    private final InternalNode node;
     private final AnnouncedTasks schedules;
     private final Announced<Optional<AnnouncedTasks>> peers = new Announced<>(PART, PART, PeerTasks::parse);
 
-    PeerTasks(RaftNode node, Map<String, Schedule> declared) {
+    PeerTasks(InternalNode node, Map<String, Schedule> declared) {
         AnnouncedTasks.Builder own = AnnouncedTasks.newBuilder().setPresent(true);
         declared.forEach((task, schedule) -> own.addSchedules(hash(task, schedule)));
         this.node = node;

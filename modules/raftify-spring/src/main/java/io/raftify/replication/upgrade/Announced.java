@@ -1,7 +1,7 @@
 package io.raftify.replication.upgrade;
 
 import io.raftify.node.PeerStatus;
-import io.raftify.node.RaftNode;
+import io.raftify.seam.InternalNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,12 +60,12 @@ public final class Announced<T> {
     }
 
     /** The ids of the other members. Takes a lock of the engine, so the apply thread must not call it. */
-    public static List<String> peersOf(RaftNode node) {
+    public static List<String> peersOf(InternalNode node) {
         return node.status().peers().stream().map(PeerStatus::nodeId).toList();
     }
 
     /** Reads what the peer announces now; null if it has not been heard. */
-    public @Nullable T hear(RaftNode node, String peer) {
+    public @Nullable T hear(InternalNode node, String peer) {
         byte[] announced = read(node, peer);
         if (announced == null) {
             return null;
@@ -73,7 +73,7 @@ public final class Announced<T> {
         return Arrays.equals(announced, bytes.get(peer)) ? values.get(peer) : update(node, peer);
     }
 
-    private synchronized @Nullable T update(RaftNode node, String peer) {
+    private synchronized @Nullable T update(InternalNode node, String peer) {
         // Read again under the lock, so that a slow thread cannot store an older announcement.
         byte[] announced = read(node, peer);
         if (announced != null && !Arrays.equals(announced, bytes.get(peer))) {
@@ -86,7 +86,7 @@ public final class Announced<T> {
         return values.get(peer);
     }
 
-    private byte @Nullable [] read(RaftNode node, String peer) {
+    private byte @Nullable [] read(InternalNode node, String peer) {
         byte[] announced = node.announced(peer, part);
         if (announced != null || node.announced(peer, witness) == null) {
             return announced;
@@ -102,7 +102,7 @@ public final class Announced<T> {
     }
 
     /** Compares the current announcements of the given peers, which must be all other members. */
-    public Poll poll(RaftNode node, List<String> peers, Unheard policy, Predicate<T> differs) {
+    public Poll poll(InternalNode node, List<String> peers, Unheard policy, Predicate<T> differs) {
         List<String> differing = new ArrayList<>();
         List<String> unheard = new ArrayList<>();
         for (String peer : peers) {

@@ -4,8 +4,8 @@ import io.raftify.engine.JRaftNodeProvider;
 import io.raftify.member.MemberParts;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.peers.MemberClock;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
+import io.raftify.seam.InternalNode;
 import io.raftify.transport.FaultyTransport;
 import io.raftify.transport.MemberTransport;
 import io.raftify.transport.grpc.GrpcMemberTransport;
@@ -26,7 +26,7 @@ final class Host {
 
         final Hold hold = new Hold();
         final HeldLedger ledger = new HeldLedger(hold, usesTables);
-        final RaftNode node;
+        final InternalNode node;
         private final HeldTransport.Pause pause = new HeldTransport.Pause();
         private final List<FaultyTransport> networks = new CopyOnWriteArrayList<>();
         private volatile boolean cut;
@@ -34,7 +34,7 @@ final class Host {
         private CompletableFuture<Void> closed;
 
         private Run() {
-            node = new MemberParts(
+            node = (InternalNode) new MemberParts(
                             MemberParts::openStore,
                             this::connect,
                             JRaftNodeProvider.parts().engines())
@@ -77,7 +77,7 @@ final class Host {
     private final RaftNodeSettings settings;
     private final boolean usesTables;
     private volatile Run run;
-    private volatile Consumer<RaftNode> configuration = node -> {};
+    private volatile Consumer<InternalNode> configuration = node -> {};
 
     Host(RaftNodeSettings settings, boolean usesTables) {
         this.name = settings.nodeId();
@@ -86,7 +86,7 @@ final class Host {
     }
 
     /** Applies to every later run, as a property does. */
-    void configure(Consumer<RaftNode> configuration) {
+    void configure(Consumer<InternalNode> configuration) {
         this.configuration = configuration;
     }
 
@@ -94,7 +94,7 @@ final class Host {
         return Objects.requireNonNull(run, name + " is not running");
     }
 
-    RaftNode node() {
+    InternalNode node() {
         return run().node;
     }
 

@@ -5,6 +5,7 @@ import io.raftify.docs.outbox.Tickets.Order;
 import io.raftify.leadership.Leadership;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.PendingTimers;
+import io.raftify.seam.InternalNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,7 +87,7 @@ public class SaleApplication {
                         answer(in -> new Local(
                                 leadership.token().isPresent(),
                                 node.warnings(),
-                                node.operatorWarnings().keySet())))
+                                ((InternalNode) node).operatorWarnings().keySet())))
                 .GET(
                         "/sale",
                         answer(in -> new Sale(

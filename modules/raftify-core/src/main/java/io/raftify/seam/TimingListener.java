@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 /** Receives the durations of a member's work. It runs on the threads that do the work, so it must be thread-safe and return at once. */
 @FunctionalInterface

@@ -1,4 +1,6 @@
-package io.raftify.node;
+package io.raftify.seam;
+
+import io.raftify.node.StateTables;
 
 /**
  * The disk space of the file that holds a member's {@linkplain StateTables tables}. Changed rows reach it with the next checkpoint.

@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 /** Why a running member cannot replace one that fails. */
 public enum Impairment {

@@ -1,5 +1,6 @@
-package io.raftify.node;
+package io.raftify.seam;
 
+import io.raftify.node.KeyPolicy;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What all attempts of a client's command have in common. For implementations of {@link RaftNode}.
+ * What all attempts of a client's command have in common.
  *
  * @param since a log index before the first attempt; with a session, before all of its commands
  * @param sinceMillis the cluster time before the first attempt; 0 if it is unknown, and with a session

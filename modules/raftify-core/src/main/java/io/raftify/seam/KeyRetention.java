@@ -1,4 +1,4 @@
-package io.raftify.node;
+package io.raftify.seam;
 
 import java.time.Duration;
 
