@@ -71,8 +71,12 @@ class SupportedTypesTests {
                 // The Spring modules need these, and RaftClient uses them too.
                 .filteredOn(type -> !type.matches(
                         "io\\.raftify\\.client\\.(ClusterConnection|ClusterWatch|Protocol|RemovedProperty|RetryKeys)"))
-                // The Spring modules see a member only through this package.
-                .filteredOn(type -> !type.matches("io\\.raftify\\.node\\.\\w*Referee"))
+                // These keep their names, which stored data, serial forms or service files hold.
+                .filteredOn(
+                        type -> !type.matches(
+                                "io\\.raftify\\.(node\\.(ExpiredCallException|RaftNodeProvider)|leadership\\.LeaderOnlyAdvisor)"))
+                // The stores and the member share it.
+                .filteredOn(type -> !type.equals("io.raftify.node.FormatVersion"))
                 .filteredOn(type -> !supported.contains(type))
                 .as("Public types that are not listed. " + ADVICE)
                 .isEmpty();
