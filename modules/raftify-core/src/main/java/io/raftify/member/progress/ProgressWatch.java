@@ -15,7 +15,7 @@ import io.raftify.member.consensus.PeerMessage;
 import io.raftify.member.peers.PeerParts;
 import io.raftify.member.wire.Pulse;
 import io.raftify.member.wire.Pulse.Obstacle;
-import io.raftify.node.StallReferee;
+import io.raftify.seam.StallReferee;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.Collections;
@@ -303,7 +303,7 @@ public final class ProgressWatch implements AutoCloseable {
         return latest.stalled().containsKey(member);
     }
 
-    /** See {@link io.raftify.node.RaftNode#stalledMembers}. */
+    /** See {@link io.raftify.seam.InternalNode#stalledMembers}. */
     public Map<String, String> stalledMembers() {
         Map<String, String> described = new TreeMap<>();
         latest.stalled().forEach((member, obstacle) -> {

@@ -18,13 +18,15 @@ import io.raftify.member.wire.Key;
 import io.raftify.node.CallKey;
 import io.raftify.node.CommittedCommand;
 import io.raftify.node.KeyPolicy;
-import io.raftify.node.MigratedKeys;
 import io.raftify.node.OverloadedException;
-import io.raftify.node.RaftNode;
+import io.raftify.node.Standby;
 import io.raftify.node.StateMachine;
 import io.raftify.node.StateSnapshot;
 import io.raftify.node.StateTables;
 import io.raftify.node.StoredSnapshot;
+import io.raftify.seam.InternalNode;
+import io.raftify.seam.MigratedKeys;
+import io.raftify.seam.Referee;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -219,7 +221,7 @@ class StoredKeysTests {
     @Test
     void policyAndKeysSurviveARestartOfTheCluster(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(3, directory).startAll()) {
-            RaftNode node = cluster.follower().node;
+            InternalNode node = cluster.follower().node;
             propose(node, "key0").join();
             await().atMost(DEADLINE)
                     .ignoreExceptions()
@@ -271,7 +273,7 @@ class StoredKeysTests {
     @Test
     void idleLeaderRemovesExpiredKeysAndThenAppendsNothing(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.of(1, directory).startAll()) {
-            RaftNode node = cluster.leader().node;
+            InternalNode node = cluster.leader().node;
             await().atMost(DEADLINE)
                     .ignoreExceptions()
                     .until(() -> !node.upgradeFormat(DEADLINE).join());
@@ -293,7 +295,7 @@ class StoredKeysTests {
         }
     }
 
-    private static CompletableFuture<byte[]> propose(RaftNode node, String key) {
+    private static CompletableFuture<byte[]> propose(InternalNode node, String key) {
         return node.propose(key.getBytes(UTF_8), new CallKey(key.getBytes(UTF_8), 1, new byte[0]), DEADLINE);
     }
 
@@ -305,7 +307,13 @@ class StoredKeysTests {
     }
 
     /** Applies entries to a counter. */
-    private static final class Counter implements StateMachine, MigratedKeys {
+    private static final class Counter implements StateMachine {
+        final Referee referee = new Referee() {
+            @Override
+            public byte[] migratedKeyName(byte[] command) {
+                return formerName(new String(command, UTF_8)).getBytes(UTF_8);
+            }
+        };
         final StateTables tables = StateTables.inMemory();
         ExactlyOnce state = new ExactlyOnce(this);
         long index;
@@ -385,12 +393,12 @@ class StoredKeysTests {
         }
 
         @Override
-        public byte[] migratedKeyName(byte[] command) {
-            return formerName(new String(command, UTF_8)).getBytes(UTF_8);
+        public Standby standby() {
+            return referee;
         }
 
         static String formerName(String key) {
-            return key + "-".repeat(NAME_BYTES - key.length());
+            return key + "-".repeat(MigratedKeys.NAME_BYTES - key.length());
         }
     }
 }
