@@ -72,6 +72,16 @@ class UnmodifiableCollectionsTests {
         }
     }
 
+    @SuppressWarnings("EqualsHashCode")
+    static final class Ticket {
+        int number;
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Ticket ticket && number == ticket.number;
+        }
+    }
+
     record Parcel(List<String> list, Set<String> set, Map<String, String> map) {
 
         List<List<String>> answers() {
@@ -138,6 +148,9 @@ class UnmodifiableCollectionsTests {
 
         @ReplicatedState
         final List<Collection<Seat>> rows = new ArrayList<>();
+
+        @ReplicatedState
+        Set<Ticket> tickets = Set.of();
 
         @ReplicatedState
         Map<Seat, Collection<Seat>> plan = Map.of();
@@ -327,6 +340,23 @@ class UnmodifiableCollectionsTests {
             Seat restored = member.shelf().rows.getFirst().iterator().next();
             assertThat(restored.neighbors.containsAll(seat.neighbors)).isTrue();
             assertThat(member.node().warnings().get("inexactValues")).contains("Seat", "unmodifiable view");
+        });
+    }
+
+    @Test
+    void keysThatHaveBecomeEqualAreStillRestored() {
+        Ticket[] tickets = new Ticket[200];
+        for (int i = 0; i < tickets.length; i++) {
+            tickets[i] = new Ticket();
+            tickets[i].number = i;
+        }
+        run(LEVEL, member -> {
+            member.shelf().tickets = Set.of(tickets);
+            member.shelf().tickets.forEach(ticket -> ticket.number = 0);
+
+            member.restart();
+
+            assertThat(member.shelf().tickets).hasSize(tickets.length);
         });
     }
 

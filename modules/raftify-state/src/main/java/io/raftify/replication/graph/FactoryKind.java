@@ -124,9 +124,17 @@ enum FactoryKind {
         };
     }
 
-    /** Takes a content that it {@link #accepts}. */
+    /** Takes a content that it {@link #accepts}. Returns null if two keys are equal by now, or if they cannot be compared yet. */
+    @Nullable Object createIfDistinct(@Nullable Object[] contents) {
+        try {
+            return create(contents);
+        } catch (RuntimeException rejected) {
+            return null;
+        }
+    }
+
     @SuppressWarnings("NullAway") // Only the factories that accept null get it.
-    Object create(@Nullable Object[] contents) {
+    private Object create(@Nullable Object[] contents) {
         return switch (this) {
             case LIST_OF -> List.of(contents);
             case EMPTY_LIST -> Collections.emptyList();
