@@ -3,6 +3,7 @@ package io.raftify.replication.journal;
 import io.raftify.replication.journal.Journal.Batch;
 import io.raftify.replication.journal.Journal.Entry;
 import io.raftify.replication.journal.Journal.Position;
+import io.raftify.replication.journal.RollbackWatch.Writes;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
@@ -135,8 +136,14 @@ public abstract class JdbcJournalReceiver<E> implements JournalReceiver<E> {
                     + "' is no longer " + batch.from()
                     + ". Another leader has probably stored these entries, which is harmless.");
         }
-        boolean incomplete = RollbackWatch.mayLoseWrites(jdbc(), product, () -> insertWatched(batch.entries()));
-        if (incomplete) {
+        Writes writes = RollbackWatch.run(jdbc(), product, () -> insertWatched(batch.entries()));
+        if (writes == Writes.PARTLY_COMMITTED) {
+            // If the rollback came first, it has removed the marker, and a retry would repeat the committed rows.
+            jdbc().execute("ROLLBACK");
+            position.replace(jdbc(), batch.from().toString(), marker);
+            jdbc().execute("COMMIT");
+        }
+        if (writes != Writes.KEPT) {
             throw new IllegalStateException("The entries after " + batch.from()
                     + " are not confirmed, because a statement or the whole transaction was rolled back during insert(),"
                     + " and the transaction has ended there. Let insert() throw after a deadlock. Remove any statement that"

@@ -8,29 +8,46 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Sees a rollback that a {@link Marker} cannot show. On MySQL and MariaDB, a {@code CREATE TABLE} commits the marker. A later deadlock then
- * undoes rows, but not the marker, and the connection continues.
+ * Sees what a {@link Marker} cannot show: a commit and a rollback in the same batch. On MySQL and MariaDB, a {@code CREATE TABLE} commits,
+ * and the connection continues after a deadlock has undone its rows.
  */
 @NullMarked
 final class RollbackWatch {
 
+    /** What has become of the work's writes. */
+    enum Writes {
+        KEPT,
+        UNDONE,
+        /** The server has undone some writes, and may have committed others. */
+        PARTLY_COMMITTED
+    }
+
+    private static final String ROLLBACKS = "^Handler_rollback$";
+
+    /** The statements that commit. Those of temporary tables do not. */
+    private static final String COMMITS =
+            "^Com_(commit|begin|lock_tables|truncate|(create|alter|drop|rename)_(?!temporary).*)$";
+
     private RollbackWatch() {}
 
-    /** Runs the work. Returns true if it has ended the current transaction, and the server has undone some of its writes. */
-    static boolean mayLoseWrites(JdbcTemplate jdbc, DatabaseProduct product, Runnable work) {
+    static Writes run(JdbcTemplate jdbc, DatabaseProduct product, Runnable work) {
         if (!product.isMySqlOrMariaDb()) {
             work.run();
-            return false;
+            return Writes.KEPT;
         }
-        List<Map<String, @Nullable Object>> before = rollbacks(jdbc);
+        List<Map<String, @Nullable Object>> rollbacks = counters(jdbc, ROLLBACKS);
+        List<Map<String, @Nullable Object>> commits = counters(jdbc, COMMITS);
         jdbc.execute("SAVEPOINT raftify_insert");
         work.run();
         // The count alone would also report a single statement that has failed, as with a duplicate key.
-        return !rollbacks(jdbc).equals(before) && hasEnded(jdbc);
+        if (counters(jdbc, ROLLBACKS).equals(rollbacks) || !hasEnded(jdbc)) {
+            return Writes.KEPT;
+        }
+        return counters(jdbc, COMMITS).equals(commits) ? Writes.UNDONE : Writes.PARTLY_COMMITTED;
     }
 
-    private static List<Map<String, @Nullable Object>> rollbacks(JdbcTemplate jdbc) {
-        return jdbc.queryForList("SHOW SESSION STATUS LIKE 'Handler_rollback'");
+    private static List<Map<String, @Nullable Object>> counters(JdbcTemplate jdbc, String names) {
+        return jdbc.queryForList("SHOW SESSION STATUS WHERE Variable_name REGEXP '" + names + "'");
     }
 
     private static boolean hasEnded(JdbcTemplate jdbc) {

@@ -242,6 +242,26 @@ class ReceiverDatabasesTests {
     }
 
     @Test
+    void insertThatRetriesAfterADeadlockAndThenCommitsStopsTheJournal() {
+        assumeTrue(database == Database.MARIADB, "The test relies on how MariaDB chooses the loser of a deadlock");
+        Receiver receiver = new Receiver(entries -> {
+            loseADeadlock();
+            write(entries.subList(0, 1));
+            execute("CREATE TABLE IF NOT EXISTS other (id bigint)");
+            write(entries.subList(1, 2));
+        });
+
+        assertThatException()
+                .isThrownBy(() -> receiver.store(BATCH))
+                .withMessageContaining("rolled back during insert()");
+
+        assertThatExceptionOfType(MismatchException.class)
+                .isThrownBy(receiver::position)
+                .withMessageContaining("the entries 1 to 2");
+        assertThat(numbers()).hasSize(1);
+    }
+
+    @Test
     void insertThatCommitsAndContinuesAfterADeadlockStopsTheJournal() {
         assumeTrue(database == Database.MARIADB, "The test relies on how MariaDB chooses the loser of a deadlock");
         Receiver receiver = new Receiver(entries -> {
