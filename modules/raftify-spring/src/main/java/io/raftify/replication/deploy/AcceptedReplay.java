@@ -24,7 +24,7 @@ final class AcceptedReplay {
 
     /** Continues the clause of a wait. */
     static String remedy(long lastCommand) {
-        return ". This member has replayed commands of that build, and no digest confirms their effect. If your edit does not change"
+        return ". This member has replayed commands of that build, and nothing confirms their effect. If your edit does not change"
                 + " that effect, restart with raftify.replay.accept-through=" + lastCommand;
     }
 
@@ -34,6 +34,11 @@ final class AcceptedReplay {
             inForce = through > snapshotIndex && !caughtUp;
             shell.step(new Event.Trusted(inForce ? Math.max(through, shell.member.storedIndex()) : 0));
         }
+    }
+
+    /** An operator has chosen the member's state, so the trust no longer depends on the property. */
+    void overruled() {
+        inForce = false;
     }
 
     /** Ends the trust at the first command that shows that the property is left from an earlier crash. */
