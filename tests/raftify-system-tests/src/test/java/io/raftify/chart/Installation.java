@@ -119,6 +119,13 @@ final class Installation implements AutoCloseable {
                         && endpoint.at("/conditions/ready").asBoolean());
     }
 
+    /** Whether the member's startup probe has succeeded. */
+    boolean isLive(int member) throws IOException, InterruptedException {
+        return get("pod/" + member(member))
+                .at("/status/containerStatuses/0/started")
+                .asBoolean(false);
+    }
+
     int restarts(int member) throws IOException, InterruptedException {
         return get("pod/" + member(member))
                 .at("/status/containerStatuses/0/restartCount")

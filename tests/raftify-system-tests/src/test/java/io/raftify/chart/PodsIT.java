@@ -95,6 +95,12 @@ class PodsIT {
         cluster.kubectl("delete", "pvc", "data-" + member(0), "data-" + member(1), "data-" + member(2));
         sales.forgetAllBut(sold);
         cluster.apply("--set=backup.restore=" + backup);
+        eventually("a live pod", () -> cluster.isLive(0));
+        eventually(
+                "the pause",
+                () -> Sales.get(cluster.pod(0).resolve("/actuator/raft"))
+                        .path("warnings")
+                        .has("paused"));
         awaitVoters(3);
         assertThat(isServing(0)).isFalse();
         assertThat(cluster.helm("get", "notes", NAME)).contains("raftify resume", "--wait");
