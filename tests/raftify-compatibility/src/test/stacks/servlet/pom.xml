@@ -7,6 +7,10 @@
     <version>1</version>
   </parent>
   <artifactId>servlet</artifactId>
+  <properties>
+    <!-- The servlet is not available for every version of gRPC. -->
+    <grpc-java.version>1.85.1</grpc-java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
