@@ -21,4 +21,5 @@ ENV SERVER_ADDRESS=0.0.0.0
 ENV JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
 EXPOSE 8080 9090
 # The cached adapters are machine code for the processor that has built the image.
-ENTRYPOINT ["java", "-XX:AOTCache=application.aot", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-jar", "application.jar"]
+# In a small container, the default initial heap cannot hold the cached objects.
+ENTRYPOINT ["java", "-XX:AOTCache=application.aot", "-XX:MinHeapSize=64m", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-jar", "application.jar"]
