@@ -2,6 +2,7 @@ package io.raftify.benchmarks.shop;
 
 import io.raftify.benchmarks.contender.Measurement;
 import io.raftify.benchmarks.harness.Await;
+import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.Host;
 import io.raftify.benchmarks.harness.HostProcess;
@@ -25,6 +26,7 @@ final class BeanBank implements ShopSystem {
     private static final double USUAL_LOAD = 0.7;
 
     private final String name;
+    private final @Nullable Baseline baseline;
     private final Settings settings;
     private final @Nullable PostgresBank receiver;
     private final List<Measurement> rounds = new ArrayList<>();
@@ -32,22 +34,27 @@ final class BeanBank implements ShopSystem {
     private String delays = "not measured";
 
     /** @param receiver must be started first; null for a bank without a journal */
-    BeanBank(String name, Settings settings, @Nullable PostgresBank receiver) {
+    BeanBank(String name, @Nullable Baseline baseline, Settings settings, @Nullable PostgresBank receiver) {
         this.name = name;
+        this.baseline = baseline;
         this.settings = settings;
         this.receiver = receiver;
     }
 
     /** A cluster whose journal goes to the database at this URL. */
-    static BeanCluster withJournal(String url, Settings settings) {
-        List<String> properties = new ArrayList<>(BeanShop.PROPERTIES);
+    static BeanCluster withJournal(String url, @Nullable Baseline baseline, Settings settings) {
+        List<String> properties = new ArrayList<>(List.of(BeanShop.propertiesOfTransactions(baseline)));
         properties.add("--" + TransfersTable.URL + "=" + url);
         return new BeanCluster(
-                "bean-journal",
+                buildOf(baseline) + "-journal",
                 JournalBank.class,
-                HostProcess.starterClassPath(null),
+                HostProcess.starterClassPath(baseline),
                 settings,
                 properties.toArray(String[]::new));
+    }
+
+    private static String buildOf(@Nullable Baseline baseline) {
+        return baseline == null ? "bean" : "baseline";
     }
 
     @Override
@@ -63,13 +70,13 @@ final class BeanBank implements ShopSystem {
     @Override
     public void start() throws Exception {
         cluster = receiver != null
-                ? withJournal(receiver.url() + "&reWriteBatchedInserts=true", settings)
+                ? withJournal(receiver.createJournalSchema(buildOf(baseline)) + "&reWriteBatchedInserts=true", baseline, settings)
                 : new BeanCluster(
-                        "bean-bank",
+                        buildOf(baseline) + "-bank",
                         Bank.class,
-                        HostProcess.starterClassPath(null),
+                        HostProcess.starterClassPath(baseline),
                         settings,
-                        BeanShop.PROPERTIES.toArray(String[]::new));
+                        BeanShop.propertiesOfTransactions(baseline));
         cluster().start(3);
         cluster().upgradeFormat();
     }
@@ -160,7 +167,7 @@ final class BeanBank implements ShopSystem {
                 Timing.requireEqual(
                         "The credit by the database's entries",
                         member.call(host -> host.bean(Bank.class).credit()),
-                        receiver.creditBy("journal_transfers"));
+                        receiver.creditBy(buildOf(baseline) + ".journal_transfers"));
             }
         }
     }

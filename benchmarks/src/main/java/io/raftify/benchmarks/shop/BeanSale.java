@@ -1,6 +1,7 @@
 package io.raftify.benchmarks.shop;
 
 import io.raftify.benchmarks.contender.Measurement;
+import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.BeanCluster;
 import io.raftify.benchmarks.harness.HostProcess;
 import io.raftify.benchmarks.harness.Settings;
@@ -8,6 +9,8 @@ import io.raftify.benchmarks.shop.app.Show;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The sale on three members. Callers run in the leader's process. */
 final class BeanSale implements ShopSystem {
@@ -17,13 +20,13 @@ final class BeanSale implements ShopSystem {
     private final BeanCluster cluster;
     private Sales sales = Sales.NONE;
 
-    BeanSale(String name, Settings settings) {
+    BeanSale(String name, @Nullable Baseline baseline, Settings settings) {
         this.name = name;
         this.settings = settings;
         this.cluster = new BeanCluster(
-                "bean-sale",
+                name.toLowerCase(Locale.ROOT) + "-sale",
                 Show.class,
-                HostProcess.starterClassPath(null),
+                HostProcess.starterClassPath(baseline),
                 settings,
                 BeanShop.PROPERTIES.toArray(String[]::new));
     }

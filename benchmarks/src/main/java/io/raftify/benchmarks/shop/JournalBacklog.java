@@ -19,7 +19,7 @@ final class JournalBacklog {
     static void measure(Settings settings, Results table) throws Exception {
         long total = (long) settings.entries() * ENTRIES_PER_ACCOUNT;
         try (BeanCluster cluster =
-                BeanBank.withJournal("jdbc:postgresql://" + Ports.nextAddress() + "/none", settings)) {
+                BeanBank.withJournal("jdbc:postgresql://" + Ports.nextAddress() + "/none", null, settings)) {
             cluster.start(1);
             cluster.upgradeFormat();
             HostProcess member = cluster.leader();

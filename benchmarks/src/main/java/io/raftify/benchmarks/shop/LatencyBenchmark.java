@@ -1,5 +1,6 @@
 package io.raftify.benchmarks.shop;
 
+import io.raftify.benchmarks.harness.Baseline;
 import io.raftify.benchmarks.harness.PostgresServers;
 import io.raftify.benchmarks.harness.Results;
 import io.raftify.benchmarks.harness.Settings;
@@ -9,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The entry point of {@code benchmarks/run-shop latency}, which measures how long one order of the job Place takes. Orders arrive at a
@@ -27,7 +30,7 @@ public final class LatencyBenchmark {
               --entries N        items, and customers (10000)
               --jvm OPTION       for the members, after -Xmx1g and G1; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/shop)
-            It needs PostgreSQL, and writes latency.md.
+            It needs PostgreSQL, and writes latency.md. If BENCHMARKS_BASELINE names a built checkout, that build is measured too.
             """;
 
     private static final String DEFAULTS = "--rounds 3 --seconds 10 --warm-up 200 --entries " + RandomOrders.FULL_SIZE
@@ -53,30 +56,42 @@ public final class LatencyBenchmark {
         ShopBenchmark.stopChildrenAtExit();
 
         PostgresShop postgres = new PostgresShop(programs, settings, Job.PLACE_BY_FUNCTION);
-        try (ArrivalShop bean = new ArrivalShop(null, settings)) {
+        Map<String, ArrivalShop> builds = new LinkedHashMap<>();
+        builds.put("Bean", new ArrivalShop(null, settings));
+        Baseline.fromEnvironment().ifPresent(baseline -> builds.put("Baseline", new ArrivalShop(baseline, settings)));
+        try {
             postgres.start();
             postgres.warmUp();
-            bean.start();
-            bean.warmUp();
-            List<Side> sides = sidesOf(bean, postgres);
+            for (ArrivalShop shop : builds.values()) {
+                shop.start();
+                shop.warmUp();
+            }
+            List<Side> sides = sidesOf(builds, postgres);
             for (Side side : sides) {
                 side.run("warm-up", settings.time().dividedBy(2));
             }
             Side.interleave(sides, settings, PAUSE);
-            bean.audit();
+            for (ArrivalShop shop : builds.values()) {
+                shop.audit();
+            }
             postgres.audit();
             report(sides).write(settings.work().resolve("latency.md"));
         } finally {
+            for (ArrivalShop shop : builds.values()) {
+                shop.close();
+            }
             postgres.close();
         }
     }
 
-    private static List<Side> sidesOf(ArrivalShop bean, PostgresShop postgres) {
+    private static List<Side> sidesOf(Map<String, ArrivalShop> builds, PostgresShop postgres) {
         List<Side> sides = new ArrayList<>();
         for (int rate : RATES) {
             String arrivals = "%,d a second, ".formatted(rate);
-            sides.add(new Side(arrivals + "on the leader", time -> bean.paceOnLeader(rate, time)));
-            sides.add(new Side(arrivals + "on a follower", time -> bean.paceOnFollower(rate, time)));
+            builds.forEach((name, shop) -> {
+                sides.add(new Side(arrivals + name + " on the leader", time -> shop.paceOnLeader(rate, time)));
+                sides.add(new Side(arrivals + name + " on a follower", time -> shop.paceOnFollower(rate, time)));
+            });
             sides.add(new Side(arrivals + PostgresShop.NAME, time -> postgres.pace(Job.PLACE_BY_FUNCTION, rate, time)));
         }
         return sides;

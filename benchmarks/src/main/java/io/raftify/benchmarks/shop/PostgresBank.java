@@ -14,15 +14,19 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 
-/** Transfers as JDBC transactions. Its servers also hold the table that receives the journal of {@link BeanBank}. */
+/** Transfers as JDBC transactions. Its servers also hold the tables that receive the journal of each {@link BeanBank}. */
 final class PostgresBank implements ShopSystem {
 
     private static final String TABLES = """
             create table balances (account bigint primary key, cents bigint not null);
             create table transfers (id bigserial primary key, source bigint, target bigint, cents bigint);
-            create table journal_transfers (id bigint primary key, source bigint, target bigint, cents bigint);
-            create table raftify_journal (name varchar(200) primary key, last_position varchar(40) not null);
-            insert into raftify_journal values ('transfers', '0:0');
+            """;
+
+    private static final String JOURNAL_TABLES = """
+            create schema %1$s;
+            create table %1$s.journal_transfers (id bigint primary key, source bigint, target bigint, cents bigint);
+            create table %1$s.raftify_journal (name varchar(200) primary key, last_position varchar(40) not null);
+            insert into %1$s.raftify_journal values ('transfers', '0:0');
             """;
 
     private final PostgresServers servers;
@@ -56,9 +60,13 @@ final class PostgresBank implements ShopSystem {
         }
     }
 
-    /** Known after the start. */
-    String url() {
-        return servers.url();
+    /** Creates the tables that receive one journal, and returns the URL for them. Only after the start. */
+    String createJournalSchema(String schema) throws SQLException {
+        try (Connection connection = servers.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute(JOURNAL_TABLES.formatted(schema));
+        }
+        return servers.url() + "&currentSchema=" + schema;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The entry point of {@code benchmarks/run-shop}, which measures a small shop on three members and on PostgreSQL with two standbys.
@@ -50,7 +51,7 @@ public final class ShopBenchmark {
               --jfr              writes a flight recording for each member and job
               --jvm OPTION       for the members, after -Xmx1g and G1; repeatable, and -D sets a property
               --work DIR         parent of the run's directory (benchmarks/target/shop)
-            If BENCHMARKS_BASELINE names a built checkout, Place and Bestseller also run on that build.
+            If BENCHMARKS_BASELINE names a built checkout, every job but Backlog also runs on that build.
             PostgreSQL and Redis are skipped if they are absent. The sale needs redis-server 7.2 or later on the PATH.
 
             benchmarks/run-shop layer [options]
@@ -156,22 +157,16 @@ public final class ShopBenchmark {
     private Comparison placing() {
         Comparison comparison = new Comparison(settings);
         if (parts.contains("place")) {
-            comparison.add(new BeanShop(BEAN, null, settings, Job.PLACE, Job.BESTSELLER));
-            // The baseline runs both jobs too, so that it holds as many orders.
-            Baseline.fromEnvironment()
-                    .ifPresent(baseline ->
-                            comparison.add(new BeanShop(BASELINE, baseline, settings, Job.PLACE, Job.BESTSELLER)));
+            addShops(comparison, Job.PLACE, Job.BESTSELLER);
             addPostgres(comparison, Job.PLACE, Job.PLACE_BY_FUNCTION, Job.BESTSELLER, Job.BESTSELLER_BY_FUNCTION);
         }
         if (parts.contains("checkout")) {
-            comparison.add(new BeanShop(BEAN, null, settings, Job.CHECKOUT));
+            addShops(comparison, Job.CHECKOUT);
         }
         Cell place = new Cell(BEAN, Job.PLACE);
-        comparison.compare(place, new Cell(BASELINE, Job.PLACE));
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE));
         comparison.compare(place, new Cell(POSTGRES, Job.PLACE_BY_FUNCTION));
         Cell bestseller = new Cell(BEAN, Job.BESTSELLER);
-        comparison.compare(bestseller, new Cell(BASELINE, Job.BESTSELLER));
         comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER));
         comparison.compare(bestseller, new Cell(POSTGRES, Job.BESTSELLER_BY_FUNCTION));
         comparison.compare(new Cell(BEAN, Job.CHECKOUT), place);
@@ -180,7 +175,7 @@ public final class ShopBenchmark {
 
     private Comparison saving() {
         Comparison comparison = new Comparison(settings);
-        comparison.add(new BeanShop(BEAN, null, settings, Job.SAVE, Job.SAVE_IN_HEAP));
+        addShops(comparison, Job.SAVE, Job.SAVE_IN_HEAP);
         addPostgres(comparison, Job.SAVE);
         comparison.compare(new Cell(BEAN, Job.SAVE), new Cell(POSTGRES, Job.SAVE));
         comparison.compare(new Cell(BEAN, Job.SAVE_IN_HEAP), new Cell(POSTGRES, Job.SAVE));
@@ -189,7 +184,7 @@ public final class ShopBenchmark {
 
     private Comparison paging() {
         Comparison comparison = new Comparison(settings);
-        comparison.add(new BeanShop(BEAN, null, settings, Job.PAGE_HOT, Job.PAGE_ALL));
+        addShops(comparison, Job.PAGE_HOT, Job.PAGE_ALL);
         addPostgres(comparison, Job.PAGE_HOT, Job.PAGE_ALL);
         comparison.compare(new Cell(BEAN, Job.PAGE_HOT), new Cell(POSTGRES, Job.PAGE_HOT));
         comparison.compare(new Cell(BEAN, Job.PAGE_ALL), new Cell(POSTGRES, Job.PAGE_ALL));
@@ -198,7 +193,9 @@ public final class ShopBenchmark {
 
     private Comparison selling() {
         Comparison comparison = new Comparison(settings);
-        comparison.add(new BeanSale(BEAN, settings));
+        BeanSale sale = new BeanSale(BEAN, null, settings);
+        comparison.add(sale);
+        addBaseline(comparison, sale, baseline -> new BeanSale(BASELINE, baseline, settings));
         Optional<Path> redis = RedisServers.program();
         if (redis.isEmpty()) {
             System.out.println("Skipping Redis, which is absent.");
@@ -218,15 +215,30 @@ public final class ShopBenchmark {
             return;
         }
         PostgresBank postgres = new PostgresBank(programs.get(), settings);
-        BeanBank withJournal = new BeanBank(WITH_JOURNAL, settings, postgres);
+        BeanBank withJournal = new BeanBank(WITH_JOURNAL, null, settings, postgres);
         Comparison comparison = new Comparison(settings);
         comparison.add(postgres);
         comparison.add(withJournal);
-        comparison.add(new BeanBank(BEAN, settings, null));
+        addBaseline(comparison, withJournal, baseline -> new BeanBank(BASELINE, baseline, settings, postgres));
+        comparison.add(new BeanBank(BEAN, null, settings, null));
         comparison.compare(new Cell(WITH_JOURNAL, Job.TRANSFER), new Cell(BEAN, Job.TRANSFER));
         comparison.compare(new Cell(WITH_JOURNAL, Job.TRANSFER), new Cell(POSTGRES, Job.TRANSFER));
         comparison.run(table);
         table.add("From a command to the database's commit, at 70% of the capacity", withJournal.delays());
+    }
+
+    private void addShops(Comparison comparison, Job... jobs) {
+        BeanShop shop = new BeanShop(BEAN, null, settings, jobs);
+        comparison.add(shop);
+        addBaseline(comparison, shop, baseline -> new BeanShop(BASELINE, baseline, settings, jobs));
+    }
+
+    /** If there is a baseline, adds the system that it gives, and compares each job of the current build with it. */
+    private static void addBaseline(Comparison comparison, ShopSystem current, Function<Baseline, ShopSystem> system) {
+        Baseline.fromEnvironment().map(system).ifPresent(comparison::add);
+        for (Job job : current.jobs()) {
+            comparison.compare(new Cell(current.name(), job), new Cell(BASELINE, job));
+        }
     }
 
     private void addPostgres(Comparison comparison, Job... jobs) {
