@@ -25,6 +25,7 @@ final class BlockRewrite {
     private final List<Block> removed = new ArrayList<>();
     private final List<Block> added = new ArrayList<>();
     private final List<Row> applied = new ArrayList<>();
+    private final List<Row> inserted = new ArrayList<>();
     private final int maxBytes;
     private final int maxRemovedBytes;
     private long removedBytes;
@@ -52,6 +53,11 @@ final class BlockRewrite {
     /** The changes that this transaction includes. */
     List<Row> applied() {
         return applied;
+    }
+
+    /** Those changes that add a key. */
+    List<Row> inserted() {
+        return inserted;
     }
 
     private boolean isFull() {
@@ -82,6 +88,9 @@ final class BlockRewrite {
             at = block.skip(change.key(), found);
             if (!change.isDeleted()) {
                 buffer.add(change);
+                if (at == found) {
+                    inserted.add(change);
+                }
             }
             applied.add(change);
             changes.next();

@@ -11,8 +11,8 @@ record Row(byte[] key, byte[] value) {
 
     static final int HEADER_BYTES = Character.BYTES + Integer.BYTES;
 
-    /** The row's share of a tree node, and two array headers. */
-    private static final int HEAP_OVERHEAD = 80;
+    /** The row's share of a tree node, and two array headers. A row in a hash needs less. */
+    static final int HEAP_OVERHEAD = 80;
 
     @SuppressWarnings("ReferenceEquality")
     boolean isDeleted() {

@@ -99,7 +99,10 @@ class RowTreeTests {
         NavigableMap<byte[], byte[]> model = compared.model();
         assertThat(tree.size()).isEqualTo(model.size());
         List<byte[]> visited = new ArrayList<>();
-        tree.forEach((key, value) -> visited.add(value));
+        Rows all = tree.rows(Keys.MIN, false);
+        for (Row row = all.next(); row != null; row = all.next()) {
+            visited.add(row.value());
+        }
         assertThat(visited.equals(List.copyOf(model.values()))).isTrue();
         List<byte[]> starts = new ArrayList<>(List.of(Keys.MIN, Keys.prefix(TABLE), Keys.prefix(TABLE + 1), Keys.MAX));
         for (int i = 0; i < 2; i++) {
