@@ -37,6 +37,9 @@ final class PendingOutcomes {
     private final Deque<Proposer> unapplied = new ArrayDeque<>();
     private final Deque<Proposer> applied = new ArrayDeque<>();
 
+    /** Whether a thread is within {@link #deliver}. */
+    private boolean delivering;
+
     PendingOutcomes(OutcomeReferee referee) {
         this.referee = referee;
     }
@@ -72,11 +75,40 @@ final class PendingOutcomes {
         }
     }
 
-    /** Runs the code of the proposers, so the caller must hold no lock. */
+    /** The number of outcomes that are not delivered yet. */
+    synchronized int ready() {
+        return applied.size();
+    }
+
+    /**
+     * Runs the code of the proposers, so the caller must hold no lock. If another thread is delivering, that one also takes the new
+     * outcomes, which keeps their order.
+     */
     void deliver() {
-        for (Proposer next = nextDue(); next != null; next = nextDue()) {
-            next.ended.accept(next.outcome != null ? forCaller(next.outcome) : UNCONFIRMED);
+        Proposer next = beginDelivery();
+        try {
+            for (; next != null; next = continueDelivery()) {
+                next.ended.accept(next.outcome != null ? forCaller(next.outcome) : UNCONFIRMED);
+            }
+        } finally {
+            if (next != null) {
+                endDelivery();
+            }
         }
+    }
+
+    private synchronized @Nullable Proposer beginDelivery() {
+        return delivering ? null : continueDelivery();
+    }
+
+    private synchronized @Nullable Proposer continueDelivery() {
+        Proposer next = nextDue();
+        delivering = next != null;
+        return next;
+    }
+
+    private synchronized void endDelivery() {
+        delivering = false;
     }
 
     private Outcome forCaller(Outcome outcome) {
@@ -87,7 +119,7 @@ final class PendingOutcomes {
         return Arrays.equals(result, outcome.result()) ? outcome : Outcome.result(result);
     }
 
-    private synchronized @Nullable Proposer nextDue() {
+    private @Nullable Proposer nextDue() {
         Proposer first = applied.peek();
         if (first != null && isHeld(first)) {
             if (!isOverdue(first)) {
