@@ -157,7 +157,7 @@ final class RemoteCaller {
                                     ? forms.kotlinSchema(signature).text()
                                     : "")
                     .setPayload(UnsafeByteOperations.unsafeWrap(
-                            codecs.encodeExactly(signature, written(arguments), Codecs.Tolerance.NONE)))
+                            codecs.encodeExactly(signature, written(arguments), Codecs.Tolerance.NONE).payload()))
                     .build();
         }
 

@@ -11,7 +11,6 @@ import io.raftify.node.CallKey;
 import io.raftify.node.IdempotencyKeyReusedException;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
-import io.raftify.replication.encoding.format.CborFormat;
 import io.raftify.replication.wire.CommandEnvelope;
 import io.raftify.testnode.SingleMemberNode;
 import java.time.Duration;
@@ -53,7 +52,7 @@ class OldKeysTests {
             node.setFormatLevel(3);
             ReplicatedMethod method =
                     context.getBean(ReplicatedBeans.class).commands().iterator().next();
-            KeyedCalls withNulls = new KeyedCalls(new CborFormat());
+            KeyedCalls withNulls = KeyedCalls.withNulls();
             CallKey old = new CallKey(
                     Objects.requireNonNull(withNulls.name(method, String.class, "old")),
                     method.version(),

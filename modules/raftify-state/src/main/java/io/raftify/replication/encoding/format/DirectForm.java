@@ -3,7 +3,7 @@ package io.raftify.replication.encoding.format;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** How {@link DirectRecords} writes and reads the values of one declared type. Thread-safe. */
+/** How {@link DirectValues} writes and reads the values of one declared type. Thread-safe. */
 @NullMarked
 interface DirectForm {
 

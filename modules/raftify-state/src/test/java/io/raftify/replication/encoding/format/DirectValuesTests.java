@@ -33,7 +33,7 @@ import tools.jackson.databind.ObjectWriter;
 
 /** Compares each direct result with that of Jackson. */
 @NullMarked
-class DirectRecordsTests {
+class DirectValuesTests {
 
     private static final CborFormat CBOR = new CborFormat().forState().withBoundedNumbers();
     private static final long SEED = Long.getLong("raftify.test.seed", 1);
@@ -88,10 +88,10 @@ class DirectRecordsTests {
         }
     }
 
-    private record Compared(DirectRecords direct, ObjectWriter writer, ObjectReader reader) {
+    private record Compared(DirectValues direct, ObjectWriter writer, ObjectReader reader) {
 
         Compared(ResolvableType type) {
-            this(new DirectRecords(CBOR, type), CBOR.writer(type), CBOR.reader(type));
+            this(new DirectValues(CBOR, type), CBOR.writer(type), CBOR.reader(type));
         }
 
         static Compared boxOf(Class<?> content) {
