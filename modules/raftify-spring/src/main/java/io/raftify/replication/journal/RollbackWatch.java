@@ -1,9 +1,9 @@
 package io.raftify.replication.journal;
 
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -22,11 +22,19 @@ final class RollbackWatch {
         PARTLY_COMMITTED
     }
 
-    private static final String ROLLBACKS = "^Handler_rollback$";
+    /** The values of the session's counters, by name. */
+    private record Counters(Map<String, String> rollbacks, Map<String, String> commits) {}
+
+    /** The names are filtered in Java, because the regular expressions of the servers differ. MySQL 5.7 has no lookahead. */
+    private static final String STATUS =
+            "SHOW SESSION STATUS WHERE Variable_name = 'Handler_rollback' OR Variable_name LIKE 'Com%'";
+
+    private static final String ROLLBACKS = "Handler_rollback";
 
     /** The statements that commit. Those of temporary tables do not. */
-    private static final String COMMITS =
-            "^Com_(commit|begin|lock_tables|truncate|(create|alter|drop|rename)_(?!temporary).*)$";
+    private static final Pattern COMMITS = Pattern.compile(
+            "Com_(commit|begin|lock_tables|truncate|(create|alter|drop|rename)_(?!temporary).*)",
+            Pattern.CASE_INSENSITIVE);
 
     private RollbackWatch() {}
 
@@ -35,19 +43,29 @@ final class RollbackWatch {
             work.run();
             return Writes.KEPT;
         }
-        List<Map<String, @Nullable Object>> rollbacks = counters(jdbc, ROLLBACKS);
-        List<Map<String, @Nullable Object>> commits = counters(jdbc, COMMITS);
+        Counters before = counters(jdbc);
         jdbc.execute("SAVEPOINT raftify_insert");
         work.run();
+        Counters after = counters(jdbc);
         // The count alone would also report a single statement that has failed, as with a duplicate key.
-        if (counters(jdbc, ROLLBACKS).equals(rollbacks) || !hasEnded(jdbc)) {
+        if (after.rollbacks().equals(before.rollbacks()) || !hasEnded(jdbc)) {
             return Writes.KEPT;
         }
-        return counters(jdbc, COMMITS).equals(commits) ? Writes.UNDONE : Writes.PARTLY_COMMITTED;
+        return after.commits().equals(before.commits()) ? Writes.UNDONE : Writes.PARTLY_COMMITTED;
     }
 
-    private static List<Map<String, @Nullable Object>> counters(JdbcTemplate jdbc, String names) {
-        return jdbc.queryForList("SHOW SESSION STATUS WHERE Variable_name REGEXP '" + names + "'");
+    private static Counters counters(JdbcTemplate jdbc) {
+        Map<String, String> rollbacks = new HashMap<>();
+        Map<String, String> commits = new HashMap<>();
+        jdbc.query(STATUS, row -> {
+            String name = row.getString(1);
+            if (ROLLBACKS.equalsIgnoreCase(name)) {
+                rollbacks.put(name, row.getString(2));
+            } else if (COMMITS.matcher(name).matches()) {
+                commits.put(name, row.getString(2));
+            }
+        });
+        return new Counters(rollbacks, commits);
     }
 
     private static boolean hasEnded(JdbcTemplate jdbc) {
