@@ -42,9 +42,4 @@ final class CopyRounds {
     void failed() {
         failures++;
     }
-
-    /** No further round can be smaller. */
-    void end() {
-        due = false;
-    }
 }

@@ -1,5 +1,6 @@
 package io.raftify.member.standby;
 
+import io.raftify.member.wire.CopyHeader;
 import io.raftify.seam.Referee;
 import java.time.Duration;
 import java.util.HashSet;
@@ -44,6 +45,12 @@ final class CopyTraffic {
 
     boolean hasWhole(String table) {
         return wholeTables.contains(table);
+    }
+
+    /** Whether the peer can no longer list its changes to a large table that this member already has whole. */
+    boolean needsWholeAgain(CopyHeader offered) {
+        return offered.getTablesMap().entrySet().stream()
+                .anyMatch(table -> table.getValue() == CopyHeader.Changes.UNKNOWN && hasWhole(table.getKey()));
     }
 
     /** Returns whether any of these tables is new. */

@@ -44,6 +44,13 @@ final class RunningCopy {
         void requireRunning() throws IOException;
     }
 
+    /** The result of a round that has not failed. */
+    private enum Round {
+        APPLIED,
+        /** It would copy a large table whole for the second time, so the rounds cannot shrink. Nothing has changed. */
+        NEEDS_WHOLE_TABLE
+    }
+
     private final String peer;
     private final Member member;
     private final Consensus consensus;
@@ -79,19 +86,31 @@ final class RunningCopy {
         while (rounds.isAnotherDue() && !member.isClosed()) {
             long before = traffic.fetched();
             try (Offer offer = open(index)) {
-                applier.replace(offer.header.getIndex(), offer::state);
+                if (applyRound(offer) == Round.NEEDS_WHOLE_TABLE) {
+                    log.info("The copy ends without the latest changes, because {} no longer knows all of them", peer);
+                    return;
+                }
                 boolean hadNewWholeTable = offer.applied();
                 long fetched = traffic.fetched() - before;
                 rounds.completed(fetched, hadNewWholeTable);
                 log.info("Copied another {} KiB of rows that {} has changed meanwhile", fetched >> 10, peer);
-            } catch (RemoteTables.WholeAgainException overflow) {
-                rounds.end();
-                log.info("The copy ends without the latest changes, because {} no longer knows all of them", peer);
             } catch (IOException | RuntimeException unchanged) {
                 rounds.failed();
                 log.info("A round of the copy from {} has failed: {}", peer, unchanged.toString());
                 LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
             }
+        }
+    }
+
+    private Round applyRound(Offer offer) throws IOException {
+        if (traffic.needsWholeAgain(offer.header)) {
+            return Round.NEEDS_WHOLE_TABLE;
+        }
+        try {
+            applier.replace(offer.header.getIndex(), offer::state);
+            return Round.APPLIED;
+        } catch (RemoteTables.UnusableChangesException unusable) {
+            return Round.NEEDS_WHOLE_TABLE;
         }
     }
 
