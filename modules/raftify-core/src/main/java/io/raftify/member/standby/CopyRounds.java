@@ -1,5 +1,7 @@
 package io.raftify.member.standby;
 
+import io.raftify.seam.Referee;
+
 /**
  * Decides whether a copy fetches another round of changes. While a large copy ran, more rows may have changed than the next difference
  * could hold, so that copy would be whole again.
@@ -13,16 +15,20 @@ final class CopyRounds {
     private boolean due;
     private int failures;
 
+    /** Begins after the copy itself. */
+    CopyRounds(Referee.CopySize copy) {
+        this.limit = copy.limit();
+        this.last = copy.fetched();
+        this.due = copy.isLarge();
+    }
+
     /**
-     * Begins after the copy itself.
+     * Whether a round that fetches this many bytes takes so long that another one is worth its cost.
      *
      * @param limit the size of the largest difference that fits the heap
-     * @param copied the size of the rows that the copy has fetched
      */
-    CopyRounds(long limit, long copied) {
-        this.limit = limit;
-        this.last = copied;
-        this.due = copied > limit;
+    static boolean isWorthAnother(long fetched, long limit) {
+        return fetched > limit / 4;
     }
 
     boolean isAnotherDue() {
@@ -35,7 +41,7 @@ final class CopyRounds {
      * @param hadNewWholeTable whether the round has copied a table whole for the first time. Only later rounds can shrink for that table
      */
     void completed(long fetched, boolean hadNewWholeTable) {
-        due = fetched > limit / 4 && (fetched < last || hadNewWholeTable);
+        due = isWorthAnother(fetched, limit) && (fetched < last || hadNewWholeTable);
         last = fetched;
     }
 

@@ -82,7 +82,7 @@ final class RunningCopy {
 
     /** A round that fails changes nothing, so the member can always continue with the state that it has. */
     private void fetchRounds() {
-        CopyRounds rounds = new CopyRounds(CopyTraffic.LIMIT, traffic.fetched());
+        CopyRounds rounds = new CopyRounds(traffic.size());
         while (rounds.isAnotherDue() && !member.isClosed()) {
             long before = traffic.fetched();
             try (Offer offer = open(index)) {

@@ -2,18 +2,20 @@ package io.raftify.member.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.seam.Referee;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class CopyRoundsTests {
 
     private static final long LIMIT = 100;
 
-    private final CopyRounds rounds = new CopyRounds(LIMIT, 1_000);
+    private final CopyRounds rounds = after(1_000);
 
     @Test
     void onlyACopyBeyondTheLimitHasRounds() {
-        assertThat(new CopyRounds(LIMIT, LIMIT).isAnotherDue()).isFalse();
-        assertThat(new CopyRounds(LIMIT, LIMIT + 1).isAnotherDue()).isTrue();
+        assertThat(after(LIMIT).isAnotherDue()).isFalse();
+        assertThat(after(LIMIT + 1).isAnotherDue()).isTrue();
     }
 
     @Test
@@ -52,5 +54,9 @@ class CopyRoundsTests {
 
         rounds.failed();
         assertThat(rounds.isAnotherDue()).isFalse();
+    }
+
+    private static CopyRounds after(long copied) {
+        return new CopyRounds(new Referee.CopySize(copied, LIMIT, Duration.ZERO));
     }
 }
