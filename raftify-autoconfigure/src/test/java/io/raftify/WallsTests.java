@@ -48,7 +48,7 @@ class WallsTests {
                     .and(not(name("io.raftify.replication.support.RestoreRehearsal")))
                     .and(not(name("io.raftify.replication.support.DevToolsRun")))
                     .and(resideOutsideOfPackage("io.raftify.replication.client"))
-                    .and(not(name("io.raftify.replication.scan.InternalNodes")))
+                    .and(not(name("io.raftify.replication.scan.ResolvedNode")))
                     .and(not(name("io.raftify.replication.scan.LeaderOnlyCheck"))));
 
     @ArchTest

@@ -15,7 +15,7 @@ import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import java.util.stream.Stream;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -26,19 +26,21 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /** Auto-configuration for the {@link RaftEndpoint}. */
 @AutoConfiguration(after = RaftifyAutoConfiguration.class)
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(RaftNode.class)
+@Import(ResolvedNode.class)
 public final class RaftifyEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
-    RaftEndpoint raftEndpoint(RaftNode node, ReplicatedBeans beans, HoldBack holdBack, ApplicationContext context) {
+    RaftEndpoint raftEndpoint(ResolvedNode node, ReplicatedBeans beans, HoldBack holdBack, ApplicationContext context) {
         return new RaftEndpoint(
-                InternalNodes.of(node),
+                node.get(),
                 () -> beans.commands().stream()
                         .map(method -> describe(method, holdBack))
                         .toList(),
@@ -73,8 +75,8 @@ public final class RaftifyEndpointAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
-    RaftKeysEndpoint raftKeysEndpoint(RaftNode node, ApplicationContext context) {
-        return new RaftKeysEndpoint(InternalNodes.of(node), context, OperatorCheck.of(context));
+    RaftKeysEndpoint raftKeysEndpoint(ResolvedNode node, ApplicationContext context) {
+        return new RaftKeysEndpoint(node.get(), context, OperatorCheck.of(context));
     }
 
     @Bean

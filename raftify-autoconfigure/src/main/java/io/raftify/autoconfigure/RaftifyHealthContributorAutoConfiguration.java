@@ -5,7 +5,7 @@ import io.raftify.actuate.ReadinessGroupPostProcessor;
 import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandInProgress;
 import io.raftify.replication.ReplicatedStateMachine;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -17,6 +17,7 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPost
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Configuration;
 
 /** Auto-configuration for the member's health, as part of readiness. */
@@ -29,19 +30,20 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(RaftNode.class)
 @ConditionalOnEnabledHealthIndicator("raft")
+@Import(ResolvedNode.class)
 public final class RaftifyHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
     RaftHealthIndicator raftHealthIndicator(
-            RaftNode node, ObjectProvider<ReplicatedStateMachine> beans, ObjectProvider<HeapWatch> heap) {
+            ResolvedNode node, ObjectProvider<ReplicatedStateMachine> beans, ObjectProvider<HeapWatch> heap) {
         HeapWatch watch = heap.getIfAvailable();
         Supplier<@Nullable String> heapWarning = () -> watch == null ? null : watch.warning();
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
         return stateMachine == null
-                ? new RaftHealthIndicator(InternalNodes.of(node), () -> null, () -> null, heapWarning)
+                ? new RaftHealthIndicator(node.get(), () -> null, () -> null, heapWarning)
                 : new RaftHealthIndicator(
-                        InternalNodes.of(node),
+                        node.get(),
                         stateMachine::refusal,
                         () -> describe(stateMachine.inProgress()),
                         heapWarning);

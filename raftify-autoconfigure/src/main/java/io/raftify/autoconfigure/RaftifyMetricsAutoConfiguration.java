@@ -11,7 +11,6 @@ import io.raftify.actuate.MeterRemoval;
 import io.raftify.actuate.PeerMetrics;
 import io.raftify.actuate.RaftMetrics;
 import io.raftify.actuate.TimingMetrics;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.CommandListener;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedMethod;
@@ -20,7 +19,7 @@ import io.raftify.replication.StateDivergence;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.ObservedCall;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import io.raftify.tls.CertificateWatch;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,6 +33,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -48,13 +48,14 @@ import org.springframework.context.event.ContextRefreshedEvent;
 @ConditionalOnClass(MeterRegistry.class)
 @ConditionalOnBean(MeterRegistry.class)
 @Conditional(OnMemberOrClientCondition.class)
+@Import(ResolvedNode.class)
 public final class RaftifyMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnClient(false)
-    RaftMetrics raftMetrics(RaftNode node) {
-        return new RaftMetrics(InternalNodes.of(node));
+    RaftMetrics raftMetrics(ResolvedNode node) {
+        return new RaftMetrics(node.get());
     }
 
     @Bean
@@ -71,25 +72,25 @@ public final class RaftifyMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnClient(false)
-    ClusterMetrics raftClusterMetrics(RaftNode node, ObjectProvider<ReplicatedStateMachine> beans) {
+    ClusterMetrics raftClusterMetrics(ResolvedNode node, ObjectProvider<ReplicatedStateMachine> beans) {
         ReplicatedStateMachine stateMachine = beans.getIfAvailable();
-        return new ClusterMetrics(InternalNodes.of(node), () -> stateMachine == null ? null : stateMachine.refusal());
+        return new ClusterMetrics(node.get(), () -> stateMachine == null ? null : stateMachine.refusal());
     }
 
     @Bean
     @Lazy(false)
     @ConditionalOnClient(false)
-    TimingMetrics raftTimingMetrics(RaftNode node, MeterRegistry registry) {
+    TimingMetrics raftTimingMetrics(ResolvedNode node, MeterRegistry registry) {
         TimingMetrics metrics = new TimingMetrics(registry);
-        InternalNodes.of(node).addTimingListener(metrics);
+        node.get().addTimingListener(metrics);
         return metrics;
     }
 
     /** The peers are known only after the member has started. */
     @Bean
     @ConditionalOnClient(false)
-    ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(RaftNode node, MeterRegistry registry) {
-        PeerMetrics metrics = new PeerMetrics(InternalNodes.of(node), registry);
+    ApplicationListener<ContextRefreshedEvent> raftPeerMetrics(ResolvedNode node, MeterRegistry registry) {
+        PeerMetrics metrics = new PeerMetrics(node.get(), registry);
         return event -> metrics.update();
     }
 

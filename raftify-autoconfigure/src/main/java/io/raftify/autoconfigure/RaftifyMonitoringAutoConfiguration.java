@@ -5,14 +5,14 @@ import io.raftify.actuate.CallObservation;
 import io.raftify.actuate.CallTracingConfiguration;
 import io.raftify.console.ActivityHistory;
 import io.raftify.console.RaftConsoleEndpoint;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.observe.BeanStatistics;
 import io.raftify.replication.observe.CallObserver;
 import io.raftify.replication.observe.CommandWatch;
 import io.raftify.replication.observe.SlowCallLog;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
+import io.raftify.seam.InternalNode;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -44,11 +44,12 @@ public final class RaftifyMonitoringAutoConfiguration {
 
     @Bean
     @ConditionalOnClient(false)
-    CallObserver raftSlowCallLog(RaftNode node, CommandWatch watch, MonitoringProperties properties) {
+    CallObserver raftSlowCallLog(ResolvedNode resolved, CommandWatch watch, MonitoringProperties properties) {
+        InternalNode node = resolved.get();
         SlowCallLog log = new SlowCallLog(
                 watch, properties.slowCallThreshold(), node.status().leaderId());
         node.addListener(log);
-        InternalNodes.of(node).addTimingListener(log);
+        node.addTimingListener(log);
         return log;
     }
 
@@ -73,14 +74,14 @@ public final class RaftifyMonitoringAutoConfiguration {
         @Bean(initMethod = "start")
         @Lazy(false)
         @ConditionalOnAvailableEndpoint(RaftConsoleEndpoint.class)
-        ActivityHistory raftActivityHistory(RaftNode node) {
-            return new ActivityHistory(InternalNodes.of(node));
+        ActivityHistory raftActivityHistory(ResolvedNode node) {
+            return new ActivityHistory(node.get());
         }
 
         @Bean
         @ConditionalOnAvailableEndpoint
         RaftConsoleEndpoint raftConsoleEndpoint(
-                RaftNode node,
+                ResolvedNode node,
                 BeanStatistics statistics,
                 ObjectProvider<ReplicatedStateMachine> stateMachine,
                 ActivityHistory history,
@@ -89,7 +90,7 @@ public final class RaftifyMonitoringAutoConfiguration {
                 Environment environment) {
             HeapWatch watch = heap.getIfAvailable();
             return new RaftConsoleEndpoint(
-                    InternalNodes.of(node),
+                    node.get(),
                     statistics,
                     stateMachine.getIfAvailable(),
                     history,

@@ -5,7 +5,7 @@ import io.raftify.actuate.BackupTrigger;
 import io.raftify.autoconfigure.RaftifyAutoConfiguration;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import io.raftify.replication.support.RestoreRehearsal;
 import io.raftify.seam.InternalNode;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Configuration;
 
 /**
@@ -35,6 +36,7 @@ import org.springframework.context.annotation.Configuration;
         value = {RaftNode.class, RaftNodeSettings.class},
         search = SearchStrategy.CURRENT)
 @EnableConfigurationProperties(BackupProperties.class)
+@Import(ResolvedNode.class)
 public final class RaftifyBackupAutoConfiguration {
 
     /** Holds the backups, if there is a location. They start after all singletons exist, and so before the member. */
@@ -67,9 +69,9 @@ public final class RaftifyBackupAutoConfiguration {
 
     @Bean
     Backups raftScheduledBackups(
-            RaftNode bean, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context)
+            ResolvedNode resolved, RaftNodeSettings settings, BackupProperties properties, ApplicationContext context)
             throws IOException {
-        InternalNode node = InternalNodes.of(bean);
+        InternalNode node = resolved.get();
         properties.check();
         if (!properties.rehearse().isEmpty() && !RestoreRehearsal.isOn(context.getEnvironment())) {
             throw BackupProperties.invalid(
@@ -92,8 +94,8 @@ public final class RaftifyBackupAutoConfiguration {
     }
 
     @Bean(initMethod = "start")
-    ResumeByProperty raftResumeByProperty(RaftNode node, BackupProperties properties) {
-        return new ResumeByProperty(InternalNodes.of(node), properties.resume());
+    ResumeByProperty raftResumeByProperty(ResolvedNode node, BackupProperties properties) {
+        return new ResumeByProperty(node.get(), properties.resume());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -102,8 +104,8 @@ public final class RaftifyBackupAutoConfiguration {
 
         @Bean
         @ConditionalOnAvailableEndpoint
-        BackupsEndpoint raftBackupsEndpoint(RaftNode node, Backups backups) {
-            return new BackupsEndpoint(InternalNodes.of(node), backups.configured());
+        BackupsEndpoint raftBackupsEndpoint(ResolvedNode node, Backups backups) {
+            return new BackupsEndpoint(node.get(), backups.configured());
         }
     }
 

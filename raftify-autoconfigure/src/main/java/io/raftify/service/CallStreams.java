@@ -7,9 +7,8 @@ import io.grpc.Status;
 import io.raftify.client.wire.Answers;
 import io.raftify.client.wire.Invocations;
 import io.raftify.internal.DaemonThreads;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.remote.StreamedCalls;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import io.raftify.seam.InternalNode;
 import java.time.Duration;
 import java.util.Set;
@@ -78,7 +77,7 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
         this.rules = rules;
         this.limits = limits;
         InternalNode node =
-                InternalNodes.ofNullable(context.getBeanProvider(RaftNode.class).getIfAvailable());
+                context.getBean(ResolvedNode.class).orNull();
         this.addresses = new ServiceAddresses(node, context);
         this.reports = new MemberReports(node, addresses, calls::runningQueries, context.getEnvironment());
         this.traces = new RemoteTraces(context);

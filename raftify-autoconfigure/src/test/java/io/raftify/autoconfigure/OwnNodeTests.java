@@ -13,6 +13,7 @@ import io.raftify.member.FreePorts;
 import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeSettings;
 import io.raftify.node.StateMachine;
+import io.raftify.replication.scan.ResolvedNode;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.target.AbstractLazyCreationTargetSource;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -114,6 +117,49 @@ class OwnNodeTests {
         runner.withPropertyValues("raftify.enabled=false")
                 .withBean(RaftNode.class, () -> mock(RaftNode.class, RETURNS_DEEP_STUBS))
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mockWithoutAStatusFailsTheStartWithItsStep(boolean enabled) {
+        runner.withPropertyValues("raftify.enabled=" + enabled)
+                .withBean(RaftNode.class, () -> mock(RaftNode.class))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("status() returns null", "@MockitoSpyBean", "RETURNS_DEEP_STUBS"));
+    }
+
+    @Test
+    void lazyOrScopedProxyFailsTheStartWithItsStep() {
+        withNode(OwnNodeTests::withoutFixedTarget)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("it is a lazy or scoped proxy", "remove its scope or its lazy proxy"));
+    }
+
+    /** Spring closes a bean before those that it depends on. */
+    @Test
+    void usersOfTheNodeAreClosedBeforeIt() {
+        runner.run(context -> {
+            ConfigurableListableBeanFactory beans = context.getBeanFactory();
+            String resolved = beans.getBeanNamesForType(ResolvedNode.class)[0];
+
+            assertThat(beans.getDependentBeans("raftNode")).contains(resolved);
+            assertThat(beans.getDependentBeans(resolved)).contains("raftHeapWatch", "raftMemberLifecycle");
+        });
+    }
+
+    /** Like a scoped proxy, this one has no target that Spring could reveal. */
+    private static RaftNode withoutFixedTarget(RaftNode node) {
+        return ProxyFactory.getProxy(RaftNode.class, new AbstractLazyCreationTargetSource() {
+            @Override
+            protected Object createObject() {
+                return node;
+            }
+        });
     }
 
     private ApplicationContextRunner withNode(UnaryOperator<RaftNode> wrap) {

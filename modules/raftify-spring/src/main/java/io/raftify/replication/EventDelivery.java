@@ -1,11 +1,10 @@
 package io.raftify.replication;
 
-import io.raftify.node.RaftNode;
 import io.raftify.replication.client.RemoteCluster;
 import io.raftify.replication.events.AfterApply;
 import io.raftify.replication.events.IsolatedListeners;
 import io.raftify.replication.events.RemoteEvents;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -86,8 +85,8 @@ public final class EventDelivery implements SmartLifecycle, DisposableBean {
                             new IsolatedListeners(context, failures)::deliver);
             return;
         }
-        context.getBeanProvider(RaftNode.class).ifUnique(node -> {
-            InternalNodes.of(node).addNotice("inexactValues", afterApply.feed()::warning);
+        context.getBean(ResolvedNode.class).ifPresent(node -> {
+            node.addNotice("inexactValues", afterApply.feed()::warning);
             afterApply.events().start(node, new IsolatedListeners(context, failures)::deliver);
         });
     }

@@ -1,7 +1,6 @@
 package io.raftify.replication.journal;
 
 import io.raftify.annotation.Formerly;
-import io.raftify.node.RaftNode;
 import io.raftify.node.RaftNodeListener;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.admission.JournalRules;
@@ -9,7 +8,7 @@ import io.raftify.replication.model.CheckedBean;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.model.StateGate;
 import io.raftify.replication.observe.JournalStatus;
-import io.raftify.replication.scan.InternalNodes;
+import io.raftify.replication.scan.ResolvedNode;
 import io.raftify.replication.scan.Mocks;
 import io.raftify.replication.support.Proxies;
 import io.raftify.replication.support.RestoreRehearsal;
@@ -46,6 +45,7 @@ import org.springframework.util.ClassUtils;
 public final class Journals implements JournalRules {
 
     private final ConfigurableListableBeanFactory beanFactory;
+    private final ResolvedNode resolved;
     private final TaskHandlers tasks;
     private final StateGate gate;
     private final Function<ReplicatedMethod, Set<Class<?>>> journalsOf;
@@ -67,12 +67,14 @@ public final class Journals implements JournalRules {
      */
     public Journals(
             ConfigurableListableBeanFactory beanFactory,
+            ResolvedNode resolved,
             TaskHandlers tasks,
             StateGate gate,
             Function<ReplicatedMethod, Set<Class<?>>> journalsOf,
             PropertyResolver environment,
             boolean client) {
         this.beanFactory = beanFactory;
+        this.resolved = resolved;
         this.tasks = tasks;
         this.gate = gate;
         this.journalsOf = journalsOf;
@@ -104,7 +106,7 @@ public final class Journals implements JournalRules {
             }
         }
         if (!connected.isEmpty() && !rehearsal) {
-            beanFactory.getBeanProvider(RaftNode.class).ifAvailable(bean -> watch(InternalNodes.of(bean)));
+            resolved.ifPresent(this::watch);
         }
     }
 

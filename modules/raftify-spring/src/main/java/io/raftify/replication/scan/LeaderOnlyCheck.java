@@ -1,6 +1,5 @@
 package io.raftify.replication.scan;
 
-import io.raftify.node.RaftNode;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -56,10 +55,7 @@ public final class LeaderOnlyCheck
     /** Covers the beans that were not post-processed here: lazy, created early, registered as objects, or in a parent context. */
     @Override
     public void afterSingletonsInstantiated() {
-        beanFactory
-                .getBeanProvider(RaftNode.class)
-                .ifUnique(node -> InternalNodes.of(node)
-                        .addWarning(
+        beanFactory.getBean(ResolvedNode.class).ifPresent(node -> node.addWarning(
                                 "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
         Object next = beanFactory;
         while (next instanceof ConfigurableListableBeanFactory factory) {

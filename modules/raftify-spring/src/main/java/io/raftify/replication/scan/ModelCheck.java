@@ -1,7 +1,6 @@
 package io.raftify.replication.scan;
 
 import io.raftify.convert.ValueConverter;
-import io.raftify.node.RaftNode;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.codec.CborCommandCodec;
@@ -14,7 +13,6 @@ import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.types.Constants;
 import io.raftify.replication.types.SealedTypes;
 import io.raftify.replication.types.ValueType;
-import io.raftify.seam.InternalNode;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +23,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** Checks the converters, and warns of the classes whose values work only with restrictions. */
@@ -46,7 +43,7 @@ final class ModelCheck {
     }
 
     static void inspect(
-            ApplicationState state, Collection<ReplicatedMethod> commands, Codecs codecs, BeanFactory beanFactory) {
+            ApplicationState state, Collection<ReplicatedMethod> commands, Codecs codecs, ResolvedNode member) {
         List<ValueType> roots = new ArrayList<>(state.types());
         for (ReplicatedMethod command :
                 codecs.primary() instanceof CborCommandCodec ? commands : List.<ReplicatedMethod>of()) {
@@ -83,8 +80,7 @@ final class ModelCheck {
                     aggregates);
         }
 
-        beanFactory.getBeanProvider(RaftNode.class).ifAvailable(bean -> {
-            InternalNode node = InternalNodes.of(bean);
+        member.ifPresent(node -> {
             node.addNotice("inexactValues", inexact::warning);
             node.addNotice("inexactValues", codecs::warning);
             node.addNotice("inexactValues", state.storedMaps().inexact()::warning);

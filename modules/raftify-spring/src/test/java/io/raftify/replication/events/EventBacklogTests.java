@@ -9,6 +9,7 @@ import io.raftify.replication.Resync;
 import io.raftify.replication.deploy.Exposures;
 import io.raftify.replication.deploy.RunningCommand;
 import io.raftify.replication.isolation.StateExits;
+import io.raftify.replication.scan.ResolvedNode;
 import io.raftify.replication.model.StateGate;
 import io.raftify.testing.Processes;
 import java.lang.ref.Reference;
@@ -88,7 +89,7 @@ class EventBacklogTests {
         private final Queue<Object> heard = new ConcurrentLinkedQueue<>();
 
         private Scenarios() {
-            exits.begin(List.of(), new DefaultListableBeanFactory());
+            exits.begin(List.of(), new DefaultListableBeanFactory(), new ResolvedNode(null));
             target.events().startRemote(event -> {
                 unblocked.join();
                 heard.add(event instanceof Saved saved ? saved.index() : event);
