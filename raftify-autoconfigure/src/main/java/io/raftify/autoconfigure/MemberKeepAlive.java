@@ -25,7 +25,9 @@ final class MemberKeepAlive implements ApplicationListener<ApplicationContextIni
                 && !isFalse(environment, "raftify.enabled")
                 && !OnClientCondition.isClient(environment);
         if (hasMember && !isFalse(environment, KEEP_ALIVE)) {
-            event.getSpringApplication().setKeepAlive(true);
+            // Spring Boot's own thread would outlive a refresh that fails in a later listener.
+            event.getSpringApplication().setKeepAlive(false);
+            event.getApplicationContext().addApplicationListener(new KeepAliveThread(event.getApplicationContext()));
             // Spring Boot has read the property by now, but the application may still read it.
             if (!environment.containsProperty(KEEP_ALIVE)) {
                 environment.getPropertySources().addLast(new MapPropertySource(SOURCE, Map.of(KEEP_ALIVE, "true")));

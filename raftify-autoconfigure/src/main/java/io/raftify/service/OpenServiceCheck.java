@@ -89,12 +89,6 @@ final class OpenServiceCheck implements SmartApplicationListener {
         return false;
     }
 
-    /** A later listener starts Spring Boot's keep-alive thread, which would keep the process running after a refusal. */
-    @Override
-    public int getOrder() {
-        return HIGHEST_PRECEDENCE;
-    }
-
     @Override
     public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
         return type == ContextRefreshedEvent.class || type.getSimpleName().equals(SERVER_STARTED);
