@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of a {@link MemberStore}, for tools. It creates, changes and locks no file. Damage is reported as the
- * {@link io.raftify.node.NodeStartException} that a member would fail with; see {@link DataDirectory#look}.
+ * {@link io.raftify.node.NodeStartException} that a member would fail with.
  */
 public interface StoreReader extends Closeable {
 
-    /** The name of the record that holds {@link DataDirectory#newIdentity()}. */
+    /** The name of the record that says to which member and data directory the log belongs. */
     String IDENTITY = "identity";
 
     /** The indexes of the log when this reader was opened. */
