@@ -17,8 +17,8 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPost
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Auto-configuration for the member's health, as part of readiness. */
 @AutoConfiguration(
@@ -43,10 +43,7 @@ public final class RaftifyHealthContributorAutoConfiguration {
         return stateMachine == null
                 ? new RaftHealthIndicator(node.get(), () -> null, () -> null, heapWarning)
                 : new RaftHealthIndicator(
-                        node.get(),
-                        stateMachine::refusal,
-                        () -> describe(stateMachine.inProgress()),
-                        heapWarning);
+                        node.get(), stateMachine::refusal, () -> describe(stateMachine.inProgress()), heapWarning);
     }
 
     private static @Nullable String describe(@Nullable CommandInProgress command) {

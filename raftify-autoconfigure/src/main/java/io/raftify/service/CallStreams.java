@@ -76,8 +76,7 @@ final class CallStreams extends StreamingService implements ServerCallHandler<In
         this.calls = calls;
         this.rules = rules;
         this.limits = limits;
-        InternalNode node =
-                context.getBean(ResolvedNode.class).orNull();
+        InternalNode node = context.getBean(ResolvedNode.class).orNull();
         this.addresses = new ServiceAddresses(node, context);
         this.reports = new MemberReports(node, addresses, calls::runningQueries, context.getEnvironment());
         this.traces = new RemoteTraces(context);

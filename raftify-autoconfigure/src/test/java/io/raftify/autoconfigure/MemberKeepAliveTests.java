@@ -92,7 +92,9 @@ class MemberKeepAliveTests {
                 child.refresh();
             }
 
-            await().pollInSameThread().during(Duration.ofMillis(200)).until(() -> !threadsSince(before).isEmpty());
+            await().pollInSameThread()
+                    .during(Duration.ofMillis(200))
+                    .until(() -> !threadsSince(before).isEmpty());
         }
     }
 

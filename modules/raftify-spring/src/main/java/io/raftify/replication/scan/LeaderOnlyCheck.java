@@ -55,8 +55,10 @@ public final class LeaderOnlyCheck
     /** Covers the beans that were not post-processed here: lazy, created early, registered as objects, or in a parent context. */
     @Override
     public void afterSingletonsInstantiated() {
-        beanFactory.getBean(ResolvedNode.class).ifPresent(node -> node.addWarning(
-                                "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
+        beanFactory
+                .getBean(ResolvedNode.class)
+                .ifPresent(node -> node.addWarning(
+                        "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
         Object next = beanFactory;
         while (next instanceof ConfigurableListableBeanFactory factory) {
             checkAll(factory);

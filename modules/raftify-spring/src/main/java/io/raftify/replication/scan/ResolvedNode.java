@@ -67,9 +67,10 @@ public final class ResolvedNode {
             return join(bean, Mocks.withDefaultAnswerOf(target, InternalNode.class));
         }
         if (AopUtils.isAopProxy(target)) {
-            throw new IllegalStateException("The RaftNode bean cannot be used, because it is a lazy or scoped proxy, which hides the"
-                    + " internal methods that raftify calls on a member. Return the result of RaftNode.create from the method"
-                    + " of a singleton bean, and remove its scope or its lazy proxy.");
+            throw new IllegalStateException(
+                    "The RaftNode bean cannot be used, because it is a lazy or scoped proxy, which hides the"
+                            + " internal methods that raftify calls on a member. Return the result of RaftNode.create from the method"
+                            + " of a singleton bean, and remove its scope or its lazy proxy.");
         }
         throw new IllegalStateException("The RaftNode bean of the class "
                 + target.getClass().getName()
@@ -80,10 +81,11 @@ public final class ResolvedNode {
 
     private static void requireStatus(RaftNode mock) {
         if (mock.status() == null) {
-            throw new IllegalStateException("The RaftNode bean cannot be used, because it is a mock whose status() returns null."
-                    + " raftify reads the status during the start, before a test method can stub it. Use @MockitoSpyBean or the"
-                    + " test kit. For a test without a member, set raftify.enabled=false, and use"
-                    + " @MockitoBean(answers = Answers.RETURNS_DEEP_STUBS).");
+            throw new IllegalStateException(
+                    "The RaftNode bean cannot be used, because it is a mock whose status() returns null."
+                            + " raftify reads the status during the start, before a test method can stub it. Use @MockitoSpyBean or the"
+                            + " test kit. For a test without a member, set raftify.enabled=false, and use"
+                            + " @MockitoBean(answers = Answers.RETURNS_DEEP_STUBS).");
         }
     }
 
