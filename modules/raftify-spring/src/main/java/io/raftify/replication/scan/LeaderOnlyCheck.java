@@ -1,6 +1,5 @@
 package io.raftify.replication.scan;
 
-import io.raftify.node.RaftNode;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -57,10 +56,9 @@ public final class LeaderOnlyCheck
     @Override
     public void afterSingletonsInstantiated() {
         beanFactory
-                .getBeanProvider(RaftNode.class)
-                .ifUnique(node -> InternalNodes.of(node)
-                        .addWarning(
-                                "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
+                .getBean(ResolvedNode.class)
+                .ifPresent(node -> node.addWarning(
+                        "checkSkipped", () -> skipped.isEmpty() ? null : String.join(" ", skipped.values())));
         Object next = beanFactory;
         while (next instanceof ConfigurableListableBeanFactory factory) {
             checkAll(factory);
