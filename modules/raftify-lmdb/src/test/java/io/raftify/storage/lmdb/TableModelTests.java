@@ -26,11 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares random operations, views, crashes and transfers with a model. {@code -Dtables.steps} makes the series longer. */
+/** Compares random operations, views, compactions, crashes and transfers with a model. {@code -Dtables.steps} makes the series longer. */
 @NullMarked
 class TableModelTests {
 
-    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final List<String> NAMES = List.of("a", "b", "c", "unscanned");
+
+    /** Only views scan it, so its overlays are mostly hashed. */
+    private static final String UNSCANNED = "unscanned";
+
+    /** Enough for the next merge to begin a filter. */
+    private static final int ABSENT_LOOKUPS = 1_500;
 
     private final Random random = TableFixture.seeded();
     private Map<String, NavigableMap<byte[], byte[]>> model = copy(Map.of());
@@ -71,13 +77,14 @@ class TableModelTests {
     private void change(TableFixture member) {
         String name = NAMES.get(random.nextInt(NAMES.size()));
         NavigableMap<byte[], byte[]> rows = model.get(name);
+        boolean scans = !name.equals(UNSCANNED);
         int kind = random.nextInt(20);
         if (kind <= 1) {
             member.tables.current().drop(name);
             rows.clear();
         }
         StateTable table = member.table(name);
-        if (kind == 2 || kind == 3) {
+        if (scans && (kind == 2 || kind == 3)) {
             boolean descending = random.nextBoolean();
             for (int left = kind == 2 ? rows.size() : rows.size() / 2; left > 0; left--) {
                 byte[] key = table.scan(null, true, descending, 1).get(0).getKey();
@@ -85,8 +92,11 @@ class TableModelTests {
                 table.remove(key);
             }
         }
-        if (kind >= 4 && kind <= 8) {
+        if (scans && kind >= 4 && kind <= 8) {
             drainRange(table, rows);
+        }
+        if (kind >= 12) {
+            lookUpAll(table, rows);
         }
         if (rows.isEmpty() && random.nextBoolean()) {
             List<Map.Entry<byte[], byte[]>> loaded = Stream.generate(() -> Map.entry(key(), value()))
@@ -99,18 +109,24 @@ class TableModelTests {
             byte[] key = key();
             key = random.nextInt(3) == 0 ? Objects.requireNonNullElse(rows.ceilingKey(key), key) : key;
             assertThat(table.get(key)).isEqualTo(rows.get(key));
-            switch (random.nextInt(5)) {
+            switch (random.nextInt(scans ? 5 : 4)) {
                 case 0 -> {
                     table.remove(key);
                     rows.remove(key);
                 }
-                case 1 -> scan(table, rows, random.nextInt(8) == 0 ? Arrays.copyOf(key, 600 * random.nextInt(2)) : key);
+                case 4 -> scan(table, rows, random.nextInt(8) == 0 ? Arrays.copyOf(key, 600 * random.nextInt(2)) : key);
                 default -> {
                     rows.put(key, value());
                     table.put(key, rows.get(key));
                 }
             }
         }
+    }
+
+    private void lookUpAll(StateTable table, NavigableMap<byte[], byte[]> rows) {
+        assertThat(rows.entrySet()).allMatch(row -> Arrays.equals(table.get(row.getKey()), row.getValue()));
+        assertThat(Stream.generate(this::key).limit(ABSENT_LOOKUPS))
+                .allMatch(key -> Arrays.equals(table.get(key), rows.get(key)));
     }
 
     /** Removes the first row after a key again and again, while other rows are added. */
@@ -192,6 +208,12 @@ class TableModelTests {
                 transfer = new Transfer(member.state(), member.tables.export(member.state()), committed);
             }
             case 12 -> SnapshotTables.verify(member.state());
+            case 13 -> {
+                member.awaitMerge();
+                if (member.tables.isOnDisk()) {
+                    member.tables.compactor().compact(() -> {});
+                }
+            }
             default -> member.awaitMerge();
         }
     }
@@ -208,10 +230,11 @@ class TableModelTests {
 
     private static void compare(TableFixture member, Map<String, NavigableMap<byte[], byte[]>> expected) {
         expected.forEach((name, rows) -> {
-            assertSame(TableFixture.all(member.table(name), false), List.copyOf(rows.entrySet()));
-            assertSame(
-                    TableFixture.all(member.table(name), true),
-                    List.copyOf(rows.descendingMap().entrySet()));
+            try (StateTablesView view = member.tables.current().view(Set.of(name))) {
+                StateTable table = name.equals(UNSCANNED) ? view.table(name) : member.table(name);
+                assertSame(TableFixture.all(table, false), List.copyOf(rows.entrySet()));
+                assertSame(TableFixture.all(table, true), List.copyOf(rows.descendingMap().entrySet()));
+            }
             assertThat(rows.isEmpty() || member.tables.current().names().contains(name))
                     .isTrue();
         });

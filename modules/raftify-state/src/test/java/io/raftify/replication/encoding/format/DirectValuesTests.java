@@ -91,7 +91,7 @@ class DirectValuesTests {
     private record Compared(DirectValues direct, ObjectWriter writer, ObjectReader reader) {
 
         Compared(ResolvableType type) {
-            this(new DirectValues(CBOR, type), CBOR.writer(type), CBOR.reader(type));
+            this(new DirectValues(CBOR, type, DirectValues.Omitted.NONE), CBOR.writer(type), CBOR.reader(type));
         }
 
         static Compared boxOf(Class<?> content) {
