@@ -95,7 +95,7 @@ final class PeerCalls implements MemberTransport.InboundHandler {
             return;
         }
         switch (kind) {
-            case MemberCall.PROPOSE -> calls.receive(payload, responder);
+            case MemberCall.PROPOSE -> calls.forwarded().receive(payload, responder);
             case MemberCall.READ, MemberCall.READ_BY_LEASE ->
                 reads.receive(kind == MemberCall.READ_BY_LEASE, readDemand.counting(responder));
             case MemberCall.PULSE -> progress.receive(peer, payload, responder);

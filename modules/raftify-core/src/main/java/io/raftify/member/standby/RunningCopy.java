@@ -1,5 +1,6 @@
 package io.raftify.member.standby;
 
+import io.raftify.member.apply.Adoption;
 import io.raftify.member.apply.Applier;
 import io.raftify.member.apply.Parking;
 import io.raftify.member.consensus.Consensus;
@@ -71,22 +72,27 @@ final class RunningCopy {
 
     void replace(Parking.Parked stopped) throws IOException {
         long base = Math.min(stopped.appliedIndex(), applier.referee().faithfulThrough());
-        try (Offer offer = open(base)) {
-            applier.adopt(stopped, offer.header.getIndex(), offer::state, () -> {
+        try (Offer offer = open(base);
+                Adoption adoption = applier.adopt(stopped, offer.header.getIndex())) {
+            adoption.replace(offer.header.getIndex(), offer::state);
+            try {
                 offer.applied();
                 traffic.beginRounds(Duration.ofNanos(System.nanoTime() - began));
-                fetchRounds();
-            });
+                fetchRounds(adoption);
+            } catch (RuntimeException | Error halfway) {
+                throw adoption.fail(halfway);
+            }
+            adoption.finish();
         }
     }
 
     /** A round that fails changes nothing, so the member can always continue with the state that it has. */
-    private void fetchRounds() {
+    private void fetchRounds(Adoption adoption) {
         CopyRounds rounds = new CopyRounds(traffic.size());
         while (rounds.isAnotherDue() && !member.isClosed()) {
             long before = traffic.fetched();
             try (Offer offer = open(index)) {
-                if (applyRound(offer) == Round.NEEDS_WHOLE_TABLE) {
+                if (applyRound(adoption, offer) == Round.NEEDS_WHOLE_TABLE) {
                     log.info("The copy ends without the latest changes, because {} no longer knows all of them", peer);
                     return;
                 }
@@ -102,12 +108,12 @@ final class RunningCopy {
         }
     }
 
-    private Round applyRound(Offer offer) throws IOException {
+    private Round applyRound(Adoption adoption, Offer offer) throws IOException {
         if (traffic.needsWholeAgain(offer.header)) {
             return Round.NEEDS_WHOLE_TABLE;
         }
         try {
-            applier.replace(offer.header.getIndex(), offer::state);
+            adoption.replace(offer.header.getIndex(), offer::state);
             return Round.APPLIED;
         } catch (RemoteTables.UnusableChangesException unusable) {
             return Round.NEEDS_WHOLE_TABLE;

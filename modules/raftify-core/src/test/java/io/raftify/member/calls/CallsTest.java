@@ -594,7 +594,7 @@ class CallsTest {
         ByteString largest = next().entry.toByteString();
 
         assertThat(received(limited, largest).kind()).isEqualTo(Kind.RESULT);
-        assertThat(received(limited, ByteString.copyFrom(new byte[901 + Calls.ENTRY_OVERHEAD]))
+        assertThat(received(limited, ByteString.copyFrom(new byte[901 + ForwardedCalls.ENTRY_OVERHEAD]))
                         .kind())
                 .isEqualTo(Kind.TOO_LARGE);
         failStop.end();
@@ -603,7 +603,7 @@ class CallsTest {
 
     private static Outcome received(Calls leading, ByteString entry) throws Exception {
         CompletableFuture<ByteString> answer = new CompletableFuture<>();
-        leading.receive(entry, new MemberTransport.Responder() {
+        leading.forwarded().receive(entry, new MemberTransport.Responder() {
             @Override
             public void answer(ByteString payload) {
                 answer.complete(payload);
