@@ -37,6 +37,7 @@ final class Backup implements Runnable {
             names = "--stale",
             description = {
                 "Saves what this member has applied, without needing a quorum.",
+                "After a restart without a quorum, that is only its last snapshot. 'raftify recover' also keeps the later commands.",
                 "A member can refuse that in the middle of a deployment. 'raftify recover' works even then."
             })
     private boolean stale;

@@ -9,7 +9,12 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** The {@code backups} subcommand. */
-@Command(name = "backups", description = "Lists the scheduled backups by cluster, newest first.")
+@Command(
+        name = "backups",
+        description = {
+            "Lists the scheduled backups by cluster, newest first.",
+            "A backup holds every command that was answered before the time in its name."
+        })
 @NullMarked
 final class Backups extends Subcommand {
 

@@ -11,7 +11,11 @@ import tools.jackson.databind.JsonNode;
 /** The {@code compact} subcommand. */
 @Command(
         name = "compact",
-        description = "Returns unused disk space on every member, and erases removed data from their directories.")
+        description = {
+            "Returns unused disk space on every member, and erases removed data from their directories.",
+            "Deletes the old log, so resolving an earlier command no longer returns its result.",
+            "A member that is far behind then needs a snapshot."
+        })
 final class Compact extends Subcommand {
 
     @Option(

@@ -20,7 +20,9 @@ import picocli.CommandLine.Parameters;
         name = "dump",
         description = {
             "Prints the state in a backup or a stopped member's data directory as JSON lines.",
-            "If files are damaged, prints every row that is certain, names the gaps and exits with 1."
+            "If files are damaged, prints every row that is certain, names the gaps and exits with 1.",
+            "Corrects a single flipped bit in a member's snapshot or stored maps.",
+            "Other damage usually costs the rows near it. In a backup of preview 3, it may cost all later rows."
         },
         footer = {
             "",
@@ -56,7 +58,17 @@ import picocli.CommandLine.Parameters;
             "A heap field of yours named $x is printed as $$$$x.",
             "A bean, constant or field with @Formerly may have its former name.",
             "Locks, buckets and metadata are fields of the beans of raftify-coordination.",
-            "A backup is unpacked in java.io.tmpdir, which needs space for it."
+            "A backup is unpacked in java.io.tmpdir, which needs space for it.",
+            "",
+            "If you have neither a recent backup nor another member, get a member's rows back like this:",
+            "  1. Stop the member, and copy its data directory to a sound disk.",
+            "  2. Dump the copy with --commands, and read its gap lines.",
+            "  3. Fill the gaps from an older backup, from other records, or from the",
+            "     lines of --doubtful that you can check.",
+            "  4. Start the application with an empty data directory, without clients.",
+            "  5. Import the entry, element and field lines with commands of your own.",
+            "  6. Schedule the timer lines again, and repeat the commands that you need.",
+            "  7. Take a backup, and compare its dump with the first."
         })
 final class Dump extends Subcommand {
 
@@ -72,7 +84,12 @@ final class Dump extends Subcommand {
             description = "Prints only this field, given as FIELD or BEAN.FIELD. May be repeated.")
     private List<String> fields = new ArrayList<>();
 
-    @Option(names = "--commands", description = "Also prints the commands that follow the snapshot in the log.")
+    @Option(
+            names = "--commands",
+            description = {
+                "Also prints the commands that follow the snapshot in the log.",
+                "Such a command may have thrown, been a retry, or never reached a majority."
+            })
     private boolean commands;
 
     @Option(names = "--doubtful", description = "Also prints the rows in gaps, which may be outdated or wrong.")

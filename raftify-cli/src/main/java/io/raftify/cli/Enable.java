@@ -6,7 +6,14 @@ import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
 /** The {@code enable} subcommand. */
-@Command(name = "enable", description = "Enables the commands that were disabled because they made members diverge.")
+@Command(
+        name = "enable",
+        description = {
+            "Enables the commands that were disabled because they made members diverge.",
+            "The leader may disable all commands that have used the differing field since the last comparison.",
+            "It normally disables nothing if only one member differs.",
+            "A disabled command rejects retries too, and a disabled timer stays pending."
+        })
 @NullMarked
 final class Enable extends Subcommand {
 

@@ -110,6 +110,7 @@ final class MembershipCommands {
             name = "add",
             description = {
                 "Adds a member that runs with an empty data directory, and waits until it is filled.",
+                "It votes only after it has caught up, so commands do not wait for it.",
                 "Of two requests for one member, the later one wins.",
                 "This command repeats its request, so stop it with Ctrl-C before you run 'remove'."
             })
@@ -176,7 +177,8 @@ final class MembershipCommands {
                 "Removes a member, whether it runs or not.",
                 "Waits until a majority of the remaining voters has caught up.",
                 "Is refused while too few of them are running.",
-                "The last member of an old build waits until a voter of the new build has the same state."
+                "The last member of an old build waits until a voter of the new build has the same state.",
+                "A graceful stop of that member waits for such a voter only for 5 s."
             })
     static final class Remove extends Subcommand {
 

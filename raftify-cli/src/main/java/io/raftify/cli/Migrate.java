@@ -29,6 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
         description = {
             "Converts a stopped member's data directory from preview 1, or to another store type.",
             "OLD is never modified. An interrupted run can be repeated.",
+            "NEW has the snapshot, the log, the idempotency keys and the recorded outcomes.",
+            "The commands of preview 1 replay by its rules.",
             "Run it as the member's user, on a machine with the same byte order. NEW needs about as much space as OLD."
         },
         footer = {

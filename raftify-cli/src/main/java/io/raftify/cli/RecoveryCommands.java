@@ -24,7 +24,10 @@ final class RecoveryCommands {
             name = "recover",
             description = {
                 "Begins a new cluster of the member that is asked, alone, with all that it has.",
-                "For the loss of a majority, and for a member that was started from a backup."
+                "For the loss of a majority, and for a member that was started from a backup.",
+                "If the recovered member was only cut off from a running majority, the old cluster keeps serving.",
+                "To undo the recovery, stop the member, and start it with an empty data directory.",
+                "Its writes since the recovery are then gone."
             })
     static final class Recover extends Subcommand {
 
@@ -104,7 +107,8 @@ final class RecoveryCommands {
             description = {
                 "Replaces the damaged or diverged data of the member that is asked with that of the others.",
                 "An intact member is left as it is. All others must be running.",
-                "The healthy ones must be a majority that includes the leader and agrees on the state."
+                "The healthy ones must be a majority that includes the leader and agrees on the state.",
+                "It does not help a parked member, or one that has stopped because of a setting or a failed write."
             })
     static final class Repair extends Subcommand {
 

@@ -19,7 +19,9 @@ import tools.jackson.databind.JsonNode;
             "Expired idempotency keys, rate-limit buckets, metadata and finished effects are deleted meanwhile too.",
             "To allow only that, name no command.",
             "'raftify keys' can then shorten the retention of keys.",
-            "'raftify timers cancel' can then delete dead letters."
+            "'raftify timers cancel' can then delete dead letters.",
+            "Space that a deletion frees inside the table file counts only for up to half of the reserve.",
+            "If a member stays full, free the other half outside its data directory."
         })
 @NullMarked
 final class Reserve extends Subcommand {

@@ -7,6 +7,13 @@ import java.time.Duration;
  *
  * <p>Leases are timed with {@link System#nanoTime()}, so neither a changed system clock nor a test's {@code TestTime}
  * affects them.
+ *
+ * <p>A holder keeps its lease through long queries, slow commands and overload, because renewals do not compete with other commands.
+ * Load can still delay the next holder.
+ *
+ * <p>Three stalls can cost the lease if they last for about half of its {@code ttl}. The holder's process can be paused. A long query
+ * or command can block a leader that has just been elected. Finally, no majority may store new entries, as with stalled disks, a
+ * saturated network, or followers that need a snapshot.
  */
 public interface Lease extends AutoCloseable {
 

@@ -41,6 +41,11 @@ import org.springframework.beans.factory.BeanFactory;
  * unlock}.
  *
  * <p>These locks never conflict with a lock of {@link RaftLocks} that has the same name.
+ *
+ * <p>Give a {@code KeepAliveLockProvider} its own executor, because Spring's schedulers stop running periodic tasks when a shutdown
+ * begins.
+ *
+ * <p>If the cluster does not answer, the run is skipped with an exception.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
 

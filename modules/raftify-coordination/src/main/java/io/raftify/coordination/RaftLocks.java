@@ -27,6 +27,9 @@ import java.util.Optional;
  *
  * <p>In a client's {@code pom.xml}, list the client starter before this module. Otherwise Maven adds the Raft engine,
  * which a client does not need.
+ *
+ * <p>You can roll back the addition of the module until its first call succeeds. Enabling or disabling an adapter does not affect the
+ * data.
  */
 public interface RaftLocks {
 

@@ -27,7 +27,13 @@ public interface CommandContext {
      */
     Random random();
 
-    /** A new random UUID, the same on every member. */
+    /**
+     * A new random UUID, the same on every member.
+     *
+     * <p>If an entity has an initializer such as {@code UUID id = UUID.randomUUID()}, move it into the no-argument constructor. Let
+     * commands call a constructor that takes the id. Do not add such a field to a class that is already deployed, because older data
+     * and older calls have no value to overwrite it.
+     */
     UUID uuid();
 
     /** The index of the command in the log. */
@@ -49,6 +55,8 @@ public interface CommandContext {
      *
      * <p>For clients, the event is serialized with the built-in codec, and a client creates only classes that one of
      * its listeners accepts. A listener that a client adds at run time takes effect within a second.
+     *
+     * <p>If a listener throws, the member logs the exception, and the other listeners still run.
      *
      * @param event any object; the mutable state that it references is copied when the command ends
      */

@@ -161,6 +161,8 @@ public @interface Deterministic {
          * An entity in the state relies on JPA: it has {@code @Version}, a unique column, {@code mappedBy}, a {@code @Transient} field or
          * domain events.
          *
+         * <p>A {@code @Transient} field of an entity that a command takes is a finding too, because the log stores every argument.
+         *
          * @since 0.1.0
          */
         JPA

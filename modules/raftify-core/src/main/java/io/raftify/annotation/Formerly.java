@@ -30,6 +30,13 @@ import java.lang.annotation.Target;
  * as in any change of type, and the constructor must not change it. To replace {@code Money(int cents)} by
  * {@code Price(int amount)}, mark {@code amount} as formerly {@code cents}. A map in an argument or in the value of a
  * stored map can become a class whose fields are named like its keys.
+ *
+ * <p>When you wrap an argument, a result or a part of an event, change nothing else about it in that deployment. Otherwise, after a
+ * rollback, the previous build cannot tell the wrapper from a map with the key {@code cents}, so it refuses the value.
+ *
+ * <p>Wherever you refer to the data of a renamed bean, as in {@code raftify.state.discard}, keep using the original name.
+ *
+ * <p>A wrapper converts in both directions, in the state and in arguments, results and events.
  */
 @Target({ElementType.FIELD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -21,6 +21,9 @@ import java.lang.annotation.Target;
  *
  * <p>A retry still matches on a build in which an argument has gained a field that is null or an empty {@code Optional}.
  * The very first command of a new cluster is an exception: if its arguments already had a null field, such a retry is rejected.
+ *
+ * <p>The same exception applies to every key that was stored below format level 4. A key from level 1 expires by the current policy.
+ * If level 1 had dropped its result, a retry throws {@code OutcomeUnknownException}.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

@@ -19,6 +19,9 @@ import java.lang.annotation.Target;
  *
  * <p>After 100 failures in a row, the receiver is probably down. The task then starts only one attempt every 50 ms,
  * until one succeeds. The leader logs a task's failures at most once in 10 s.
+ *
+ * <p>A {@code void} {@code @Async} method that an effect calls runs on the effect's own thread. If an {@code @Async} method returns a
+ * future, wait for that future.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -44,6 +47,9 @@ public @interface LeaderEffect {
      * How many effects of this task run at once, from 1 to 1,000: by default 16, or 1 if the task is ordered or recurring. May contain
      * placeholders.
      *
+     * <p>An effect holds its slot until the log has committed its completion. For example, 500 effects a second that each take 150 ms,
+     * plus 50 ms for the commit, need 100 slots. Measure under full load, where commits and queries are slow, and leave a margin.
+     *
      * @since 0.1.0
      */
     String concurrency() default "";
@@ -53,6 +59,8 @@ public @interface LeaderEffect {
      * calls in the log. An effect that fails holds back the later ones.
      *
      * <p>An effect joins the end of the queue when it is due, and again if its key is scheduled again.
+     *
+     * <p>An ordered task is slower, because each effect waits until the log records its predecessor as done.
      *
      * @since 0.1.0
      */
@@ -70,6 +78,9 @@ public @interface LeaderEffect {
      * Makes the task recurring, with a cron expression in the syntax of Spring's {@code @Scheduled}; {@code "-"} turns it off. The key of
      * each run is its scheduled time, such as {@code 2030-01-01T02:00:00Z}, and the method may omit that parameter.
      * May contain placeholders.
+     *
+     * <p>To remove a recurring effect that no command schedules, delete its method. The effect stops recurring, and its failed runs
+     * are deleted. A rollback to a build without the method does the same.
      *
      * @since 0.1.0
      */

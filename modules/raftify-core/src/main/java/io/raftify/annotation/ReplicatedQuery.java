@@ -27,6 +27,13 @@ import java.lang.annotation.Target;
  *
  * <p>A series of slow queries cannot starve commands. After commands have waited for a query, new queries wait as long
  * as those commands did, and at most 50 ms. That turn ends sooner if no further command arrives.
+ *
+ * <p>Filling a lazy cache in a copy counts as a change, unless that field is {@link Derived}. The watch makes calls slower, so turn it
+ * off for a benchmark with {@code raftify.lost-changes.enabled=false}.
+ *
+ * <p>A client also fails to start if a query is overloaded, or if its types cannot be serialized.
+ *
+ * <p>On a client, a query throws {@code IllegalStateException} if it changes an argument, or if it returns more than 4 MiB.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -80,6 +80,21 @@ import java.lang.annotation.Target;
  *
  * <p>The start fails if an edited constructor of a record would change a stored value. A constructor may still replace
  * null by a default, fill a new component, and change trailing zeros or the order of a set or map.
+ *
+ * <p>A {@code List.of}, {@code Set.of} or {@code Map.of} whose elements lead to a cycle may be restored as an unmodifiable view. The
+ * warning {@code inexactValues} then names its type. Use a modifiable collection there.
+ *
+ * <p>All members adopt the initial values that the first command of a cluster carries. Until that command, members that notice a
+ * difference reject queries.
+ *
+ * <p>Other changes of a type are rejected, such as {@code UUID} to {@code String}, null to a primitive, a number to an
+ * {@code Instant}, or two keys that would become one.
+ *
+ * <p>A helper may keep a reference to the collection or the atomic holder of a replicated field, because a restore fills it in place.
+ * Every other object is replaced, and so is a collection with a converter.
+ *
+ * <p>In Kotlin, a change to or from {@code kotlin.time.Duration} is rejected. So is a change to, from or between unsigned numbers, if
+ * the sign bit of a stored number is set. So is a change from nullable to non-null elements, if an element is null.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,6 +16,11 @@ import java.time.InstantSource;
  *
  * <p>An entity can read the time from a static field, in which a bean's constructor stores this clock. Such a field
  * serves one member per JVM, so it does not work in a test cluster. After a Spring test, reset it for plain unit tests.
+ *
+ * <p>Time in the log cannot go back, not even through {@code raftify recover}. If it is ahead of the clocks, it runs 1% slow until
+ * they have caught up. A lead of one hour takes 100 hours to disappear, during which ten minutes last six seconds longer.
+ *
+ * <p>A member logs a warning when its own clock is off by more than a second.
  */
 public interface ClusterClock extends InstantSource {
 

@@ -15,6 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * for the first calls of each command, for calls outside a stream, and for methods with advice other than security,
  * validation, transactions and Micrometer's.
  *
+ * <p>If the budget is full and all keys are younger than the minimum, a call with a new key fails with {@link OverloadedException}.
+ * When results fill 7/16 of the budget, the oldest are dropped. A retry of such a call gets {@link OutcomeUnknownException}, and is
+ * not applied again.
+ *
  * @param retention the age at which a key expires, from one second to ten years
  * @param minimum a younger key is never evicted; calls with new keys are rejected instead. From zero to the retention
  * @param budgetBytes space on each member, half for keys and half for their results, from 64 KB to 512 GB

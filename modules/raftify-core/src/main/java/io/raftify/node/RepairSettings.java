@@ -5,6 +5,12 @@ import java.time.Duration;
 /**
  * When a member repairs itself; see {@link RaftNode#repair}.
  *
+ * <p>With automatic repair, a member spends up to 1% of its time scanning its files for damage. The scan reads through the operating
+ * system's cache, which can hide damage on the device.
+ *
+ * <p>If a member has diverged while the members run different code, it waits for an operator's request, because its state may be the
+ * one that the operator wants.
+ *
  * @param automatic whether damage or divergence starts a repair without an operator
  * @param maxAttempts automatic repairs stop while the data directory holds the evidence of this many repairs
  * @param scanInterval the shortest pause between two scans of the files if repair is automatic; zero for no scans

@@ -10,6 +10,11 @@ import org.jspecify.annotations.NullMarked;
  * <p>A denied call throws Spring Security's {@code AccessDeniedException} or an {@code AuthenticationException}. A
  * client without Spring Security gets a {@code ProposalRejectedException}.
  *
+ * <p>To send events to clients of an application that restricts access, first protect the gRPC method
+ * {@code raftify.v1.WatchService/Watch}. A client needs permission for that method and for {@code raftify.v1.RaftService/Query}, and
+ * the member checks both every minute. Give the client credentials of its own in {@link #headers}, because the stream belongs to no
+ * user's request. Then set {@code raftify.service.events=true} on the members, and allow streams with {@code raftify.service.streams}.
+ *
  * @since 0.1.0
  */
 @NullMarked

@@ -18,7 +18,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** This member's view of the pending timers and effects, for monitoring, operators and tests. Available as a bean; thread-safe. Not for commands. */
+/**
+ * This member's view of the pending timers and effects, for monitoring, operators and tests. Available as a bean; thread-safe. Not for commands.
+ *
+ * <p>The actuator's {@code rafttimers} endpoint answers with the cluster {@code time}, and the totals {@code pending} and
+ * {@code deadLetters}. Its {@code tasks[]} has {@code task}, {@code kind}, {@code pending}, {@code deadLetters},
+ * {@code overdueMillis}, {@code schedule} and {@code nextRun}. There {@code completed}, {@code failures} and {@code stuck} count only
+ * the runs on this member. Its {@code timers[]} has {@code task}, {@code key}, {@code kind}, {@code due}, {@code index}, the effect's
+ * {@code id}, {@code failures}, {@code lastError}, {@code dead} and {@code nextAttempt}.
+ *
+ * <p>The routes {@code retry} and {@code cancel} return the number of affected rows as {@code changed}. They answer 409 if a
+ * {@code key} matches nothing. Their audit event has the {@code task}, {@code key}, {@code changed}, {@code status} and
+ * {@code action}. The action is {@code RETRY_TIMER}, {@code CANCEL_TIMER}, {@code RETRY_FAILED_EFFECTS}, {@code RETRY_DEAD_LETTERS} or
+ * {@code CANCEL_DEAD_LETTERS}.
+ */
 public final class PendingTimers {
 
     /** The largest limit of {@link #earliest}. */

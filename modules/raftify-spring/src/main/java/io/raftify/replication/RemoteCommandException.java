@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * {@code ResponseStatusException} or another {@code ErrorResponseException} is rebuilt with its status, headers and
  * problem detail. For that, its extra properties and message arguments must be strings, booleans, {@code Integer},
  * {@code Long}, {@code BigDecimal} or {@code UUID}.
+ *
+ * <p>Format level 4 stores fewer fields of an exception than level 5. For example, it lacks a field whose type is the application's
+ * own interface, so a retry or a caller on a standby gets this exception. A retry also gets it for an exception that was stored below
+ * level 3 with a field such as a sealed type or an HTTP status.
  */
 public final class RemoteCommandException extends RuntimeException {
 

@@ -7,6 +7,9 @@ import java.util.Set;
  * command, or a command did not do the same everywhere. Published as an application event by every member that finds out,
  * once for each index.
  *
+ * <p>A diverged member normally copies the leader's state. If a majority shares another state, that one counts instead. The exception
+ * is a leader that has already given callers results which differ from the majority's: its state stays.
+ *
  * @param index of the entry after which the members were compared
  * @param odd members whose state is not the one that counts, and that copy it or stop serving; empty while that is undecided
  * @param fields in which they differ, as {@code bean.field}

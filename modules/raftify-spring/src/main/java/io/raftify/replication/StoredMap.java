@@ -64,6 +64,12 @@ import java.util.stream.Stream;
  * <p>With the Immutables library, declare the generated class and set {@code jdkOnly = true} in its style, because
  * Guava's collections are not supported. A type with two or more default or derived attributes gets a transient helper
  * field, so the start refuses it in a stored map or a heap field. Keep such values in a record.
+ *
+ * <p>A member reads the whole map when it first starts a build with another key or value type. That includes a change between a record
+ * and an immutable class. It does the same after an edit of their constructors or of code that those use, and with another minor
+ * release of Jackson.
+ *
+ * <p>A command beyond the limit of its writes fails with an {@code IllegalStateException}, even if it catches that exception.
  */
 public sealed interface StoredMap<K, V> extends NavigableMap<K, V> permits DefaultStoredMap {
 

@@ -52,6 +52,15 @@ package io.raftify.convert;
  * <p>A JVM cannot load two converters for the same library class. So an edited converter needs a full restart under
  * DevTools, and its deployment cannot be rehearsed in one JVM.
  *
+ * <p>To remove a converter, add one for a class that the state already holds, or give stored values another meaning, move the values
+ * first. For a removal, deploy a build that still has the converter, and that uses a new field of another type. Run a command that
+ * copies the values to that field, and clears the old one. Run {@code raftify snapshot} on each member. Then deploy a build without
+ * the converter, and list the old field in {@code raftify.state.discard}. That build must not use the converted type in the state or
+ * in commands, because an unsupported type fails the start.
+ *
+ * <p>JSON text does not keep the type of a number. So a converter from {@code JsonNode} to text rejects a node after
+ * {@code put("count", 5L)}, which would come back as an {@code int}. Put small whole numbers as {@code int}.
+ *
  * @param <T> the library's type
  * @param <S> the stored form
  * @since 0.1.0

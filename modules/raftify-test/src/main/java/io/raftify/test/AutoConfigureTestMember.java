@@ -16,6 +16,11 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>In a slice such as {@code @WebMvcTest} it also enables replication and the problem details of failed calls. Add the
  * replicated beans with {@code @Import}.
+ *
+ * <p>Do not run tests with {@code raftify.lost-changes.fail-tests=true} in parallel on one context, because the wrong test could fail.
+ *
+ * <p>The test kit fails a test if a rollback leaves a field changed. It does not check the first command of a cluster, a field that
+ * holds a failed bulk job, or a value without a digest.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

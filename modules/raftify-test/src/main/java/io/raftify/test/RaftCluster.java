@@ -86,6 +86,8 @@ public final class RaftCluster {
      * Starts the application once more, in client mode. Each call starts another client. One that a test method starts is killed
      * when that method has finished; one from {@code @BeforeAll} lasts as long as the cluster.
      *
+     * <p>The calls of a client are not watched for lost changes, and do not count as saving a member's copy.
+     *
      * @param properties as {@code name=value}; they win over those of the nodes
      * @since 0.1.0
      */

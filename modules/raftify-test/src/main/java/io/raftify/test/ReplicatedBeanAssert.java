@@ -127,6 +127,8 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
      * <p>If the stored log is complete, this also replays the commands that the snapshot covers. It therefore reports
      * changes that a graceful restart would hide.
      *
+     * <p>It runs no effects.
+     *
      * @param directory written by {@link #recordTo}, a copy of a data directory, or an unpacked backup; it is only read
      */
     public ReplicatedBeanAssert<T> replays(Path directory) {

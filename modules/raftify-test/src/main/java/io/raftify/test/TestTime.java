@@ -38,6 +38,8 @@ public final class TestTime {
     /**
      * Waits until every timer that is due has fired, and every effect that is due has completed or waits for its retry.
      *
+     * <p>To run the retry of a failed effect, {@link #advance} by its backoff, which is one second at first.
+     *
      * @throws AssertionError if that takes more than 30 seconds
      */
     public void awaitTimers() {

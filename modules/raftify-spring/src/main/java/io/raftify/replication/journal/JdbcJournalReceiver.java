@@ -33,6 +33,9 @@ import org.springframework.util.ReflectionUtils;
  * transaction after {@link #timeout}. Before PostgreSQL 17, that misses a leader which pauses while it sends a statement. Any other
  * database needs a limit in its own settings.
  *
+ * <p>MySQL has no such limit but {@code wait_timeout}, so lower that for the members' sessions. To end a block by hand, find the
+ * connection in {@code sys.innodb_lock_waits}, and {@code KILL} it.
+ *
  * @since 0.1.0
  */
 @NullMarked

@@ -28,6 +28,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The protected members are raftify's own, and are no supported API. Neither call nor override them.
  *
+ * <p>The effect {@code NAME.send} sends the entries. Its key {@code again} always stays pending, because an idle leader reads the
+ * receiver's position every 10 s.
+ *
+ * <p>A command that can add to an empty journal is rejected until the receiver is known to be at {@code 0:0}. If a command holds its
+ * journal as a plain {@code Journal<Posting>}, it waits for every empty journal, so inject your own class.
+ *
+ * <p>To remove a journal, first deploy a build whose commands no longer add entries. Wait until {@code raftify status} shows that all
+ * entries are sent. Then deploy a build without the journal and its receiver, and with the beans
+ * {@code new RetiredBean("postings", "postings.")} and {@code new RetiredCommand("postings.send")}. If the application has no timer or
+ * effect left, also declare {@code new RetiredBean("raftifyTimers")}.
+ *
  * @param <E> a type that a {@link StoredMap} can hold as a value
  * @since 0.1.0
  */

@@ -27,12 +27,19 @@ public interface JournalReceiver<E> {
     /**
      * Stores the entries and {@code batch.to()} in one transaction. If the stored position is no longer {@code batch.from()}, it must throw and
      * change nothing, because a former leader can send a batch late. A batch is never empty. After a failure, the next batch is smaller.
+     *
+     * <p>After a failure, the leader halves the batch, down to one command, until one succeeds.
      */
     void store(Batch<E> batch) throws Exception;
 
     /**
      * How long an entry stays on the members' disks after the receiver has stored it, so that a restored receiver can catch up. The range is
      * zero to 1,000 years, and the default is one hour.
+     *
+     * <p>An entry can stay up to 1/64 of that time longer.
+     *
+     * <p>Only sent entries are removed. So to free a full disk, first repair the database. Then deploy a lower value, run
+     * {@code raftify reserve NAME.sent}, and end the backoff with {@code raftify timers retry --task NAME.send --all-failed}.
      */
     default Duration keep() {
         return Duration.ofHours(1);
