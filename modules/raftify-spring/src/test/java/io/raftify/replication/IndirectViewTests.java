@@ -207,6 +207,39 @@ class IndirectViewTests {
     }
 
     @Test
+    void aWeakOrIdentityMapThatACommandStoresFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "uses a WeakHashMap or an IdentityHashMap",
+                "groups = new IdentityHashMap<>();",
+                "groups = Collections.synchronizedMap(new IdentityHashMap<>());",
+                "groups = Collections.unmodifiableMap(same(new WeakHashMap<>()));",
+                "names = Collections.newSetFromMap(new IdentityHashMap<>());",
+                "team.setNames(Collections.checkedSet(Collections.newSetFromMap(new WeakHashMap<>()), String.class));",
+                "rounds.add(new Round(Collections.unmodifiableSet(Collections.newSetFromMap(new IdentityHashMap<>()))));",
+                "polls.computeIfAbsent(\"a\", key -> new IdentityHashMap<>());");
+    }
+
+    @Test
+    void aWriteThroughAnEntryOfAnUnmodifiableMapFailsTheStart() throws IOException {
+        assertEachIsRefused(
+                "writes to an unmodifiable map",
+                "votes = Collections.unmodifiableMap(new LinkedHashMap<>()); ((Map.Entry) votes.entrySet().toArray(Object[]::new)[0]).setValue(1L);",
+                "for (Map.Entry each : votes.entrySet().toArray(Map.Entry[]::new)) { each.setValue(1L); }",
+                "polls.put(\"a\", Collections.unmodifiableMap(new LinkedHashMap<>())); polls.get(\"a\").entrySet().toArray(Map.Entry[]::new)[0].setValue(1L);");
+    }
+
+    @Test
+    void aLocalIdentityMapOrAnArrayOfEntriesStarts() throws IOException {
+        assertStarts(club(
+                "",
+                "Set<String> seen = Collections.newSetFromMap(new IdentityHashMap<>()); seen.addAll(given); names = new TreeSet<>(seen);",
+                "Map<String, Long> seen = new IdentityHashMap<>(local); fees.putAll(new TreeMap<>(seen));",
+                "Set<String> seen = Collections.newSetFromMap(new IdentityHashMap<>()); given.forEach(name -> { if (seen.add(name)) { guests.add(name); } });",
+                "votes = Collections.unmodifiableMap(new LinkedHashMap<>()); fees.put(\"a\", (Long) votes.entrySet().toArray(Map.Entry[]::new)[0].getValue());",
+                "for (Map.Entry each : fees.entrySet().toArray(Map.Entry[]::new)) { each.setValue(1L); }"));
+    }
+
+    @Test
     void aCopyOrAViewThatIsOnlyReadStarts() throws IOException {
         assertStarts(
                 club(

@@ -320,6 +320,11 @@ enum Cause {
             "stores a view of another collection",
             "neither a snapshot nor a rollback can restore such a view.",
             "Store a copy, such as new ArrayList<>(view) or new TreeSet<>(view)."),
+    UNMODIFIABLE_WRITE(
+            Kind.UNREPLICATED,
+            "writes to an unmodifiable map",
+            "a rollback does not undo that write.",
+            "Store a modifiable map, or replace the unmodifiable one with a changed copy."),
     UNCOPIED_RESULT(
             Kind.LOCAL_CHANGE,
             "is a query that returns an iterator or a function",

@@ -31,6 +31,9 @@ final class StoredViews {
             Pattern.compile("java/util/\\S+ (collect|collectingAndThen|mapping|filtering"
                     + "|entry|orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
 
+    /** The wrappers that {@link Ownership} does not follow. */
+    private static final Pattern WRAPS_FIRST = Pattern.compile("java/util/Collections (checked\\w+|new\\w*SetFromMap)\\(");
+
     private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|mapToObj|mapping)\\(");
     private static final Pattern COLLECTS_BY_KEY =
             Pattern.compile("java/util/stream/Collectors (to\\w*Map|groupingBy\\w*|partitioningBy)\\(");
@@ -91,8 +94,8 @@ final class StoredViews {
         return Stream.concat(path.stream(), Stream.of(part)).toList();
     }
 
-    /** The steps whose site is a call that creates a view, which the field then holds at that path. */
-    List<Step> in(Field field, List<String> path, List<Site> assignments) {
+    /** The steps whose site is one of the sought creations, and whose result the field then holds at that path. */
+    List<Step> in(Field field, List<String> path, List<Site> assignments, Predicate<Site> sought) {
         Trace trace = new Trace(reach, new SourceValue(1));
         for (Site assignment : assignments) {
             List<Call> callers = reach.callers(assignment.code());
@@ -107,7 +110,7 @@ final class StoredViews {
         addInserted(trace, field, path);
         List<Step> views = new ArrayList<>();
         Ownership.walk(reach, trace, reach.state()::contains, step -> {
-            if (step.path().isEmpty() && step.site() instanceof Call call && Views.isCreatedBy(call.key())) {
+            if (step.path().isEmpty() && sought.test(step.site())) {
                 views.add(step);
                 return false;
             }
@@ -137,6 +140,9 @@ final class StoredViews {
             if (call.isLater()) {
                 trace.addResults(call, path, step.calls());
                 return;
+            }
+            if (path.isEmpty() && call.is(WRAPS_FIRST)) {
+                trace.add(call.arguments().getFirst(), path, step.calls());
             }
             if (call.is(YIELDS_LAST)) {
                 trace.add(call.arguments().getLast(), path, step.calls());

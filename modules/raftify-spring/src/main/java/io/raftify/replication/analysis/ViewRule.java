@@ -5,10 +5,12 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.MethodInsnNode;
+import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Trace.Step;
 import io.raftify.replication.bytecode.Instructions;
+import io.raftify.replication.encoding.containers.ContainerKind;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,10 @@ import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds a view of a collection that gets into the state. A snapshot stores the two as separate collections, or cannot store the view. */
+/**
+ * Finds a view of a collection that gets into the state. A snapshot stores the two as separate collections, or cannot store the view.
+ * Also finds a weak or an identity map that a command stores, because a wrapper hides it from the check of the declared types.
+ */
 @NullMarked
 record ViewRule(Reach reach) {
 
@@ -37,9 +42,13 @@ record ViewRule(Reach reach) {
     List<Finding> check() {
         List<Finding> found = new ArrayList<>();
         StoredViews views = new StoredViews(reach);
+        boolean createsWeakOrIdentityMaps = reach.sites().anyMatch(this::createsWeakOrIdentityMap);
         reach.state().storedFields().forEach((field, bean) -> {
             List<List<String>> paths =
                     StoredViews.pathsIn(ResolvableType.forField(field)).toList();
+            if (createsWeakOrIdentityMaps) {
+                paths.forEach(path -> found.addAll(weakOrIdentityMapsIn(views, field, path, bean)));
+            }
             if (paths.isEmpty() || reach.state().isReviewed(field, KIND)) {
                 return;
             }
@@ -52,7 +61,7 @@ record ViewRule(Reach reach) {
                         .ifPresent(original -> found.add(finding(bean, assignment, viewOf(original, field))));
             }
             for (List<String> path : paths) {
-                for (Step view : views.in(field, path, assignments)) {
+                for (Step view : views.in(field, path, assignments, ViewRule::createsView)) {
                     // A getter that creates a view is correct. Its caller stores the view.
                     Site site =
                             view.calls().isEmpty() ? view.site() : view.calls().getLast();
@@ -63,6 +72,33 @@ record ViewRule(Reach reach) {
             }
         });
         return found.stream().distinct().toList();
+    }
+
+    private static boolean createsView(Site site) {
+        return site instanceof Call call && Views.isCreatedBy(call.key());
+    }
+
+    private boolean createsWeakOrIdentityMap(Site site) {
+        String created = site.opcode() == Opcodes.NEW
+                ? ((TypeInsnNode) site.instruction()).desc
+                : site instanceof Call call && call.isLater() && call.name().equals("<init>") ? call.owner() : null;
+        return created != null
+                && reach.load(site.code(), created)
+                        .filter(ContainerKind::isLeftToChance)
+                        .isPresent();
+    }
+
+    /** {@link InitialValueRule} finds those that no command creates. */
+    private List<Finding> weakOrIdentityMapsIn(StoredViews views, Field field, List<String> path, Class<?> bean) {
+        Cause cause = Cause.WEAK_OR_IDENTITY_MAP;
+        if (reach.state().isReviewed(field, cause.kind())) {
+            return List.of();
+        }
+        return views.in(field, path, reach.writes(field), this::createsWeakOrIdentityMap).stream()
+                .map(Step::site)
+                .filter(site -> !reach.isOutside(site) && reach.entryTo(site, cause.kind()) != null)
+                .map(site -> finding(bean, site, cause.problem(WriteRule.nameOf(field))))
+                .toList();
     }
 
     private static Finding finding(Class<?> bean, Site site, Finding.Problem problem) {

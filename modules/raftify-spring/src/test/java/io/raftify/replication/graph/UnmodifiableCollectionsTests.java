@@ -3,6 +3,7 @@ package io.raftify.replication.graph;
 import static io.raftify.replication.ReplicationTestSupport.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
@@ -10,9 +11,11 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.wire.Entry;
+import io.raftify.node.StateSnapshot;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StoredMap;
+import io.raftify.replication.StreamedState;
 import io.raftify.replication.TestParts;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
@@ -20,6 +23,7 @@ import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,12 +31,18 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -49,11 +59,13 @@ class UnmodifiableCollectionsTests {
 
     static final class Player {
         Collection<Player> team = List.of();
+        List<Collection<Player>> rivals = List.of();
     }
 
     static final class Seat {
         String row = "";
         Collection<Seat> neighbors = List.of();
+        Map<Seat, String> distances = Map.of();
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -155,11 +167,51 @@ class UnmodifiableCollectionsTests {
         @ReplicatedState
         Map<Seat, Collection<Seat>> plan = Map.of();
 
+        @ReplicatedCommand("shelf.fill")
+        public void fill() {
+            collections.add(List.of("a"));
+            collections.add(Collections.emptySet());
+            maps.add(Collections.unmodifiableMap(new TreeMap<>()));
+        }
+
+        @ReplicatedCommand("shelf.ask")
+        public List<List<String>> ask() {
+            return Stream.concat(
+                            collections.stream().map(UnmodifiableCollectionsTests::answersOf),
+                            maps.stream().map(UnmodifiableCollectionsTests::answersOfMap))
+                    .toList();
+        }
+
         @ReplicatedCommand("shelf.clear")
         public void clearAndFail() {
             collections.clear();
             plan = Collections.emptyMap();
             throw new IllegalStateException("undone");
+        }
+    }
+
+    static class Roster implements StreamedState {
+
+        @ReplicatedState
+        final List<Player> players = new ArrayList<>();
+
+        final List<Player> index = new ArrayList<>();
+
+        @ReplicatedCommand("roster.add")
+        public void add() {
+            players.add(new Player());
+            index.add(players.getLast());
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            index.clear();
+            index.addAll(players);
         }
     }
 
@@ -216,6 +268,7 @@ class UnmodifiableCollectionsTests {
         return Stream.<Consumer<Map<String, String>>>of(
                         each -> assertThat(each.getOrDefault(null, "")).isEmpty(),
                         each -> each.remove("absent"),
+                        each -> assertThat(each.containsValue(null)).isIn(true, false),
                         each -> each.keySet().remove("absent"),
                         Map::clear)
                 .map(call -> outcomeOf(() -> call.accept(map)))
@@ -244,7 +297,12 @@ class UnmodifiableCollectionsTests {
                 Stream.<String>empty().toList(),
                 Stream.of("a", "b").toList(),
                 Stream.of("a", null).toList(),
-                Collections.unmodifiableList(new ArrayList<>()));
+                Collections.unmodifiableList(new ArrayList<>()),
+                Collections.unmodifiableSet(new TreeSet<>()),
+                Collections.unmodifiableSet(new TreeSet<>(Set.of("a", "b"))),
+                Collections.unmodifiableSequencedSet(new TreeSet<>(Set.of("a"))),
+                Collections.unmodifiableSet(Set.of("a", "b", "c")),
+                Collections.unmodifiableSet(new HashSet<>(Set.of("a"))));
         run(LEVEL, member -> {
             member.shelf().collections.addAll(originals);
 
@@ -266,10 +324,17 @@ class UnmodifiableCollectionsTests {
                 Map.of("a", "1"),
                 Map.of("a", "1", "b", "2"),
                 Collections.emptyMap(),
-                Collections.singletonMap("a", null));
+                Collections.singletonMap("a", null),
+                Collections.unmodifiableMap(new TreeMap<>()),
+                Collections.unmodifiableMap(new TreeMap<>(Map.of("a", "1"))),
+                Collections.unmodifiableSequencedMap(new TreeMap<>(Map.of("a", "1"))),
+                Collections.unmodifiableMap(new ConcurrentHashMap<>(Map.of("a", "1"))),
+                Collections.unmodifiableMap(Map.of("a", "1", "b", "2")),
+                Collections.unmodifiableMap(new HashMap<>(Map.of("a", "1"))));
         run(LEVEL, member -> {
             member.shelf().maps.addAll(originals);
 
+            member.restart();
             member.restart();
 
             assertThat(member.shelf().maps).isEqualTo(originals);
@@ -278,6 +343,82 @@ class UnmodifiableCollectionsTests {
                             .map(UnmodifiableCollectionsTests::answersOfMap)
                             .toList());
         });
+    }
+
+    @Test
+    void aViewKeepsTheLookupsOfTheCollectionBehindIt() {
+        TreeMap<String, String> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        names.put("a", "1");
+        run(LEVEL, member -> {
+            Shelf shelf = member.shelf();
+            shelf.maps.add(Collections.unmodifiableMap(names));
+            shelf.maps.add(Collections.unmodifiableSequencedMap(names));
+            shelf.collections.add(Collections.unmodifiableSet(names.keySet()));
+            shelf.collections.add(Collections.unmodifiableCollection(names.keySet()));
+            shelf.collections.add(Collections.unmodifiableCollection(List.of("A")));
+
+            member.restart();
+            member.restart();
+
+            assertThat(shelf.maps).extracting(map -> map.get("A")).containsExactly("1", "1");
+            assertThat(shelf.collections).allMatch(each -> each.contains("A"));
+            assertThat(shelf.collections)
+                    .extracting(UnmodifiableCollectionsTests::lookupOfNull)
+                    .containsOnly("NullPointerException");
+        });
+    }
+
+    @Test
+    void aViewOfAnIdentityMapFailsTheSnapshotFromLevel5On() {
+        run(4, member -> {
+            member.shelf().maps.add(Collections.unmodifiableMap(new IdentityHashMap<>()));
+
+            assertThat(member.node().writeSnapshot()).isNotEmpty();
+        });
+        run(LEVEL, member -> {
+            member.shelf().maps.add(Collections.unmodifiableMap(new IdentityHashMap<>()));
+
+            assertThatThrownBy(member.node()::writeSnapshot).hasMessageContaining("IdentityHashMap");
+        });
+    }
+
+    @Test
+    void aCycleKeepsTheKindsOfItsCollections() {
+        List<Function<Player, Collection<Player>>> factories = List.of(
+                List::of,
+                Set::of,
+                Collections::singleton,
+                Collections::singletonList,
+                player -> Collections.nCopies(2, player),
+                player -> new ArrayList<>(List.of(player)));
+        Random random = new Random(1);
+        List<Player> players = Stream.generate(Player::new).limit(300).toList();
+        List<Collection<Player>> teams = players.stream()
+                .map(player -> factories.get(random.nextInt(factories.size())).apply(player))
+                .toList();
+        for (Player player : players) {
+            player.team = teams.get(random.nextInt(teams.size()));
+            List<Collection<Player>> rivals = List.of(teams.get(random.nextInt(teams.size())), player.team);
+            player.rivals = random.nextBoolean() ? rivals : new ArrayList<>(rivals);
+        }
+        run(LEVEL, member -> {
+            member.shelf().teams.addAll(teams);
+            List<String> digests = member.digests();
+
+            member.restart();
+
+            assertThat(classesIn(member.shelf().teams)).isEqualTo(classesIn(teams));
+            assertThat(member.digests()).isEqualTo(digests);
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+        });
+    }
+
+    private static List<Class<?>> classesIn(List<Collection<Player>> teams) {
+        return teams.stream()
+                .map(team -> team.iterator().next())
+                .flatMap(player -> Stream.of(player.team, player.rivals, player.rivals.getFirst()))
+                .<Class<?>>map(Object::getClass)
+                .toList();
     }
 
     @Test
@@ -329,7 +470,7 @@ class UnmodifiableCollectionsTests {
     }
 
     @Test
-    void keysWhoseHashIsNotKnownYetGetAViewAndAWarning() {
+    void aSetWhoseHashesAreNotKnownYetAnswersLikeTheOriginal() {
         Seat seat = Seat.in("a");
         seat.neighbors = Set.of(seat, Seat.in("b"), Seat.in("c"));
         run(LEVEL, member -> {
@@ -339,6 +480,23 @@ class UnmodifiableCollectionsTests {
 
             Seat restored = member.shelf().rows.getFirst().iterator().next();
             assertThat(restored.neighbors.containsAll(seat.neighbors)).isTrue();
+            assertThat(lookupOfNull(restored.neighbors)).isEqualTo("NullPointerException");
+            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+        });
+    }
+
+    @Test
+    void aMapWhoseHashesAreNotKnownYetKeepsItsLookupsAndGetsAWarning() {
+        Seat seat = Seat.in("a");
+        seat.distances = Map.of(seat, "none", Seat.in("b"), "one");
+        run(LEVEL, member -> {
+            member.shelf().rows.add(List.of(seat));
+
+            member.restart();
+
+            Seat restored = member.shelf().rows.getFirst().iterator().next();
+            assertThat(restored.distances).isEqualTo(seat.distances);
+            assertThat(lookupOfNull(restored.distances.keySet())).isEqualTo("NullPointerException");
             assertThat(member.node().warnings().get("inexactValues")).contains("Seat", "unmodifiable view");
         });
     }
@@ -433,6 +591,84 @@ class UnmodifiableCollectionsTests {
             raise(applier, LEVEL);
             restore(applier, snapshotOf(applier));
             assertThat(member.shelf().collections.getFirst()).isSameAs(PARCEL.set());
+        });
+    }
+
+    private static List<List<String>> answersAfterTheRaise(ThrowingConsumer<Running> atLevel4) {
+        List<List<String>> answers = new ArrayList<>();
+        run(4, member -> {
+            member.proxy().fill();
+            atLevel4.acceptThrows(member);
+            member.node().setFormatLevel(LEVEL);
+            member.proxy().fill();
+            answers.addAll(member.proxy().ask());
+        });
+        return answers;
+    }
+
+    @Test
+    void afterTheRaiseAMemberWithOriginalsAnswersLikeOneThatHasRestoredViews() {
+        assertThat(answersAfterTheRaise(member -> {})).isEqualTo(answersAfterTheRaise(Running::restart));
+    }
+
+    @Test
+    void theRaiseReplacesNoObjectOfAMemberWithoutOriginals() {
+        run(4, member -> {
+            member.proxy().fill();
+            member.restart();
+            Collection<String> view = member.shelf().collections.getFirst();
+
+            member.node().setFormatLevel(LEVEL);
+            member.proxy().fill();
+
+            assertThat(member.shelf().collections.getFirst()).isSameAs(view);
+        });
+    }
+
+    @Test
+    void theRaiseRestoresAStreamedIndexOfTheReplacedObjects() {
+        context(Roster.class).run(context -> {
+            SingleMemberNode node = context.getBean(SingleMemberNode.class);
+            Roster roster = AopTestUtils.getUltimateTargetObject(context.getBean(Roster.class));
+            node.setFormatLevel(4);
+            context.getBean(Roster.class).add();
+            Player original = roster.players.getFirst();
+
+            node.setFormatLevel(LEVEL);
+            context.getBean(Roster.class).add();
+
+            assertThat(roster.index).isEqualTo(roster.players).doesNotContain(original);
+        });
+    }
+
+    @Test
+    void aSnapshotOfLevel5KeepsItsKindsOnAMemberThatWasAtLevel4() {
+        run(LEVEL, leader -> {
+            ExactlyOnce raised = applierOf(leader);
+            raise(raised, LEVEL);
+            leader.proxy().fill();
+            byte[] snapshot = snapshotOf(raised);
+            run(4, behind -> {
+                behind.proxy().fill();
+
+                restore(applierOf(behind), snapshot);
+                behind.node().setFormatLevel(LEVEL);
+
+                assertThat(behind.proxy().ask()).isEqualTo(leader.proxy().ask());
+            });
+        });
+    }
+
+    @Test
+    void aStateThatCannotBeSerializedSurvivesTheRaise() {
+        run(4, member -> {
+            member.proxy().fill();
+            member.shelf().maps.add(Collections.synchronizedMap(new HashMap<>()));
+
+            member.node().setFormatLevel(LEVEL);
+            member.proxy().fill();
+
+            assertThat(member.shelf().maps).hasSize(3);
         });
     }
 

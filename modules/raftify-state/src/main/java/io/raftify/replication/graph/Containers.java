@@ -23,7 +23,7 @@ enum Containers {
     /** As what it is, unless it has a comparator. Releases below format level 4 read no more. */
     WITHOUT_COMPARATORS,
 
-    /** As what it is, but an unmodifiable one as a view. Releases below format level 5 read no more. */
+    /** As what it is, but an unmodifiable one as a plain view. Releases below format level 5 read no more. */
     WITHOUT_FACTORIES,
 
     /** As what it is. */
@@ -71,6 +71,10 @@ enum Containers {
      * @throws UnfitValueException if it cannot be created again
      */
     int kindOf(Shape shape, Object container) {
+        int view = this == EXACT ? ViewKinds.numberOf(shape, container) : 0;
+        if (view != 0) {
+            return view;
+        }
         FactoryKind factory = this == EXACT ? FactoryKind.of(container) : null;
         if (factory != null) {
             return factory.number();
@@ -102,6 +106,12 @@ enum Containers {
             shape.orders().reportLost();
         }
         return kind.number() | (this == WITHOUT_COMPARATORS ? 0 : order << Orders.KIND_BITS);
+    }
+
+    /** Whether only {@link #EXACT} gives this stored number. */
+    static boolean isOfLevel5(int number) {
+        return FactoryKind.numbered(number) != null
+                || ViewKinds.contains(ContainerKind.numbered(number & ((1 << Orders.KIND_BITS) - 1)));
     }
 
     private static @Nullable ContainerKind inCall(Shape shape, Object container, @Nullable Comparator<?> comparator) {

@@ -3,6 +3,7 @@ package io.raftify.replication.graph;
 import io.raftify.replication.encoding.containers.ContainerKind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +26,13 @@ enum FactoryKind {
     EMPTY_LIST(101, ContainerKind.UNCHANGEABLE_LIST),
     SINGLETON_LIST(102, ContainerKind.UNCHANGEABLE_LIST),
     COPIES(103, ContainerKind.UNCHANGEABLE_LIST),
-    SET_OF(104, ContainerKind.UNCHANGEABLE_SET),
+    SET_OF(104, ContainerKind.NULL_REJECTING_SET),
     EMPTY_SET(105, ContainerKind.UNCHANGEABLE_SET),
     SINGLETON_SET(106, ContainerKind.UNCHANGEABLE_SET),
-    MAP_OF(107, ContainerKind.UNCHANGEABLE_MAP),
+    MAP_OF(107, ContainerKind.NULL_REJECTING_MAP),
     EMPTY_MAP(108, ContainerKind.UNCHANGEABLE_MAP),
-    SINGLETON_MAP(109, ContainerKind.UNCHANGEABLE_MAP);
+    SINGLETON_MAP(109, ContainerKind.UNCHANGEABLE_MAP),
+    COLLECTION_VIEW_OF_LIST(110, ContainerKind.UNCHANGEABLE_COLLECTION);
 
     /** The views that may have a {@code List.of} behind them. */
     private static final Set<Class<?>> LIST_VIEWS = Set.of(
@@ -61,24 +63,18 @@ enum FactoryKind {
     /** The factory whose result behaves like the container; null if there is none. */
     static @Nullable FactoryKind of(Object container) {
         if (LIST_VIEWS.contains(container.getClass())) {
-            return rejectsNull((List<?>) container) && !ContainerKind.isChangeable(container) ? LIST_OF : null;
+            return ViewKinds.rejectsNull((List<?>) container) && !ContainerKind.isChangeable(container) ? LIST_OF : null;
         }
         FactoryKind kind = BY_CLASS.get(container.getClass());
-        return kind == LIST_OF && isOfAStream((List<?>) container) ? null : kind;
-    }
-
-    private static boolean rejectsNull(List<?> list) {
-        try {
-            var unused = list.contains(null);
-            return false;
-        } catch (NullPointerException rejected) {
-            return true;
+        if (kind == COLLECTION_VIEW_OF_LIST) {
+            return ViewKinds.rejectsNull((Collection<?>) container) ? kind : null;
         }
+        return kind == LIST_OF && isOfAStream((List<?>) container) ? null : kind;
     }
 
     /**
      * {@code Stream.toList} has the class of {@code List.of}, but behaves like a view. Only such a list is copied. This test is cheaper
-     * than the exception of {@link #rejectsNull}.
+     * than the exception of {@link ViewKinds#rejectsNull}.
      */
     @SuppressWarnings("ReferenceEquality")
     private static boolean isOfAStream(List<?> list) {
@@ -104,6 +100,11 @@ enum FactoryKind {
         return number;
     }
 
+    /** Whether the view that stands in gives the same answer to every call. */
+    boolean hasExactView() {
+        return this == SET_OF;
+    }
+
     /** Whether the factory hashes or compares the keys of this content. */
     boolean comparesKeysOf(@Nullable Object[] contents) {
         return (this == SET_OF && contents.length > 1) || (this == MAP_OF && contents.length > 2);
@@ -116,7 +117,7 @@ enum FactoryKind {
      */
     boolean accepts(@Nullable Object[] contents) {
         return switch (this) {
-            case LIST_OF, SET_OF, MAP_OF -> Arrays.stream(contents).allMatch(Objects::nonNull);
+            case LIST_OF, SET_OF, MAP_OF, COLLECTION_VIEW_OF_LIST -> Arrays.stream(contents).allMatch(Objects::nonNull);
             case EMPTY_LIST, EMPTY_SET, EMPTY_MAP -> contents.length == 0;
             case SINGLETON_LIST, SINGLETON_SET -> contents.length == 1;
             case SINGLETON_MAP -> contents.length == 2;
@@ -137,6 +138,7 @@ enum FactoryKind {
     private Object create(@Nullable Object[] contents) {
         return switch (this) {
             case LIST_OF -> List.of(contents);
+            case COLLECTION_VIEW_OF_LIST -> Collections.unmodifiableCollection(List.of(contents));
             case EMPTY_LIST -> Collections.emptyList();
             case SINGLETON_LIST -> Collections.singletonList(contents[0]);
             case COPIES -> Collections.nCopies(contents.length, contents.length == 0 ? null : contents[0]);

@@ -149,7 +149,9 @@ final class GraphIndex {
         boolean constant = kind == Kind.OPTIONAL
                 || container == ContainerKind.UNCHANGEABLE_LIST
                 || container == ContainerKind.UNCHANGEABLE_SET
-                || container == ContainerKind.UNCHANGEABLE_MAP;
+                || container == ContainerKind.UNCHANGEABLE_MAP
+                || container == ContainerKind.NULL_REJECTING_SET
+                || container == ContainerKind.NULL_REJECTING_MAP;
         return new Content(form, places, constant && places == 0);
     }
 

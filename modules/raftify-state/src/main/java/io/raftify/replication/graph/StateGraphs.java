@@ -41,12 +41,17 @@ public final class StateGraphs {
 
     /** Begins a graph for {@link Captured#writeTo}. */
     public Captured captureForImage() {
-        return new Captured(false);
+        return new Captured(shapes.containers(), false);
+    }
+
+    /** Begins a graph for {@link Captured#hasKindsOfLevel5}, at any format level. */
+    public Captured captureAsAtLevel5() {
+        return new Captured(Containers.EXACT, false);
     }
 
     /** Begins a graph for {@link Captured#digest}. */
     public Captured captureForDigest() {
-        return new Captured(true);
+        return new Captured(shapes.containers(), true);
     }
 
     /**
@@ -100,8 +105,8 @@ public final class StateGraphs {
 
         private final Capture capture;
 
-        private Captured(boolean forDigest) {
-            this.capture = new Capture(shapes.containers(), forDigest);
+        private Captured(Containers containers, boolean forDigest) {
+            this.capture = new Capture(containers, forDigest);
         }
 
         /** Names the initial container of a root. Call this before adding a root that can refer to the container. */
@@ -126,6 +131,11 @@ public final class StateGraphs {
         /** The share of one root in {@link #size()}. */
         public long sizeOf(int root) {
             return capture.sizeOf(root);
+        }
+
+        /** Whether it holds an unmodifiable collection that format level 4 restores as another kind. */
+        public boolean hasKindsOfLevel5() {
+            return capture.hasKindsOfLevel5();
         }
 
         /** Hashes the first root and all that it refers to. */

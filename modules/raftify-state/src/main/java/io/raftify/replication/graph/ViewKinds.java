@@ -1,0 +1,92 @@
+package io.raftify.replication.graph;
+
+import io.raftify.replication.encoding.UnfitValueException;
+import io.raftify.replication.encoding.containers.ContainerKind;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.Spliterator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the kind that keeps the lookups of an unmodifiable view, from format level 5 on. The collection behind the view decides them. It
+ * is hidden, but the view returns its spliterator.
+ */
+@NullMarked
+final class ViewKinds {
+
+    private static final Set<Class<?>> VIEWS = Set.of(
+            Collections.unmodifiableMap(new LinkedHashMap<>()).getClass(),
+            Collections.unmodifiableSequencedMap(new LinkedHashMap<>()).getClass(),
+            Collections.unmodifiableSet(new LinkedHashSet<>()).getClass(),
+            Collections.unmodifiableSequencedSet(new LinkedHashSet<>()).getClass(),
+            Collections.unmodifiableCollection(new LinkedHashSet<>()).getClass());
+
+    private static final Set<ContainerKind> KINDS = EnumSet.of(
+            ContainerKind.VIEW_OF_TREE_MAP,
+            ContainerKind.VIEW_OF_TREE_SET,
+            ContainerKind.COLLECTION_VIEW_OF_TREE_SET,
+            ContainerKind.NULL_REJECTING_MAP,
+            ContainerKind.NULL_REJECTING_SET);
+
+    private ViewKinds() {}
+
+    static boolean contains(@Nullable ContainerKind kind) {
+        return KINDS.contains(kind);
+    }
+
+    /**
+     * The stored number of the kind and the comparator; 0 if the container needs none of these kinds.
+     *
+     * @throws UnfitValueException if no kind has the lookups of the view
+     */
+    static int numberOf(Shape shape, Object container) {
+        if (!VIEWS.contains(container.getClass())) {
+            return 0;
+        }
+        Collection<?> keys = container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
+        Spliterator<?> spliterator = keys.spliterator();
+        Class<?> original = spliterator.getClass().getNestHost();
+        if (ContainerKind.isLeftToChance(original)) {
+            throw new UnfitValueException(
+                    "an unmodifiable view of a " + original.getName() + " cannot be created again; use a HashMap");
+        }
+        if (spliterator.hasCharacteristics(Spliterator.SORTED)) {
+            return numberOfSorted(shape, container, spliterator.getComparator());
+        }
+        if (!(keys instanceof Set<?>) || !rejectsNull(keys)) {
+            return 0;
+        }
+        return (container instanceof Map<?, ?> ? ContainerKind.NULL_REJECTING_MAP : ContainerKind.NULL_REJECTING_SET)
+                .number();
+    }
+
+    private static int numberOfSorted(Shape shape, Object view, @Nullable Comparator<?> comparator) {
+        int order = comparator == null ? 0 : shape.orders().numberOf(comparator);
+        if (comparator != null && order == 0) {
+            shape.orders().reportLost();
+            return 0;
+        }
+        ContainerKind kind = switch (view) {
+            case Map<?, ?> _ -> ContainerKind.VIEW_OF_TREE_MAP;
+            case Set<?> _ -> ContainerKind.VIEW_OF_TREE_SET;
+            default -> ContainerKind.COLLECTION_VIEW_OF_TREE_SET;
+        };
+        return kind.number() | (order << Orders.KIND_BITS);
+    }
+
+    static boolean rejectsNull(Collection<?> collection) {
+        try {
+            var unused = collection.contains(null);
+            return false;
+        } catch (NullPointerException rejected) {
+            return true;
+        }
+    }
+}
