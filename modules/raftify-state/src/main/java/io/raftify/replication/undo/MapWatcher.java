@@ -134,7 +134,12 @@ final class MapWatcher extends Watcher {
             BiFunction<@Nullable Object, @Nullable Object, @Nullable Object> function) {
         Objects.requireNonNull(function);
         return handOut(map.merge(
-                key, beforePut(key, value), (old, given) -> computed(key, function.apply(handOut(old), value))));
+                key, beforePut(key, value), (old, given) -> merged(key, function.apply(handOut(old), value))));
+    }
+
+    /** The key has its note already. Only a removal needs another one, which also has the key's place. */
+    private @Nullable Object merged(@Nullable Object key, @Nullable Object value) {
+        return value == null ? computed(key, null) : takeIn(value);
     }
 
     @Precedes("replaceAll")
