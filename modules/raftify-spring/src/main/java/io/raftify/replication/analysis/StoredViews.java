@@ -32,7 +32,8 @@ final class StoredViews {
                     + "|entry|orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
 
     /** The wrappers that {@link Ownership} does not follow. */
-    private static final Pattern WRAPS_FIRST = Pattern.compile("java/util/Collections (checked\\w+|new\\w*SetFromMap)\\(");
+    private static final Pattern WRAPS_FIRST =
+            Pattern.compile("java/util/Collections (checked\\w+|new\\w*SetFromMap)\\(");
 
     private static final Pattern MAPS = Pattern.compile("java/util/\\S+ (map|mapToObj|mapping)\\(");
     private static final Pattern COLLECTS_BY_KEY =

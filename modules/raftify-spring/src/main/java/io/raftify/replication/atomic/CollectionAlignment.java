@@ -24,8 +24,9 @@ public final class CollectionAlignment {
 
     /** Call it while the state is still at level 4. Returns null if there is nothing to replace, or if the state cannot be copied. */
     public static StateImage.@Nullable Replacement prepare(ApplicationState whole, Collection<ReplicatedBean> all) {
-        List<ReplicatedBean> beans =
-                all.stream().filter(bean -> !ReplicatedBean.isLibrary(bean.type())).toList();
+        List<ReplicatedBean> beans = all.stream()
+                .filter(bean -> !ReplicatedBean.isLibrary(bean.type()))
+                .toList();
         ApplicationState state = whole.only(
                         beans.stream().map(bean -> stateOf(bean, beans)).toList())
                 .inHeap();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
@@ -180,6 +181,16 @@ class UnmodifiableCollectionsTests {
                             collections.stream().map(UnmodifiableCollectionsTests::answersOf),
                             maps.stream().map(UnmodifiableCollectionsTests::answersOfMap))
                     .toList();
+        }
+
+        @ReplicatedQuery
+        public Map<String, String> firstMap() {
+            return maps.getFirst();
+        }
+
+        @ReplicatedQuery
+        public Collection<String> firstCollection() {
+            return collections.getFirst();
         }
 
         @ReplicatedCommand("shelf.clear")
@@ -365,6 +376,19 @@ class UnmodifiableCollectionsTests {
             assertThat(shelf.collections)
                     .extracting(UnmodifiableCollectionsTests::lookupOfNull)
                     .containsOnly("NullPointerException");
+        });
+    }
+
+    @Test
+    void aQueryCanReturnARestoredViewThatRejectsNull() {
+        run(LEVEL, member -> {
+            member.shelf().maps.add(Collections.unmodifiableMap(Map.of("a", "1")));
+            member.shelf().collections.add(Collections.unmodifiableSet(Set.of("a")));
+
+            member.restart();
+
+            assertThat(member.proxy().firstMap()).isEqualTo(Map.of("a", "1"));
+            assertThat(member.proxy().firstCollection()).containsExactly("a");
         });
     }
 

@@ -63,7 +63,9 @@ enum FactoryKind {
     /** The factory whose result behaves like the container; null if there is none. */
     static @Nullable FactoryKind of(Object container) {
         if (LIST_VIEWS.contains(container.getClass())) {
-            return ViewKinds.rejectsNull((List<?>) container) && !ContainerKind.isChangeable(container) ? LIST_OF : null;
+            return ViewKinds.rejectsNull((List<?>) container) && !ContainerKind.isChangeable(container)
+                    ? LIST_OF
+                    : null;
         }
         FactoryKind kind = BY_CLASS.get(container.getClass());
         if (kind == COLLECTION_VIEW_OF_LIST) {
@@ -117,7 +119,8 @@ enum FactoryKind {
      */
     boolean accepts(@Nullable Object[] contents) {
         return switch (this) {
-            case LIST_OF, SET_OF, MAP_OF, COLLECTION_VIEW_OF_LIST -> Arrays.stream(contents).allMatch(Objects::nonNull);
+            case LIST_OF, SET_OF, MAP_OF, COLLECTION_VIEW_OF_LIST ->
+                Arrays.stream(contents).allMatch(Objects::nonNull);
             case EMPTY_LIST, EMPTY_SET, EMPTY_MAP -> contents.length == 0;
             case SINGLETON_LIST, SINGLETON_SET -> contents.length == 1;
             case SINGLETON_MAP -> contents.length == 2;

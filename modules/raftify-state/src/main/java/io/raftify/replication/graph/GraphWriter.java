@@ -227,7 +227,9 @@ final class GraphWriter {
 
     private boolean isOfAFactory(Node node) {
         return node.shape.kind().mayStay()
-                && FactoryKind.numbered(Head.of(node.shape, capture.content(node)).kind()) != null;
+                && FactoryKind.numbered(
+                                Head.of(node.shape, capture.content(node)).kind())
+                        != null;
     }
 
     /** Null if no object in the circle through this one can be filled later. */
