@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.containers.Tracked;
+import io.raftify.replication.undo.MutableKeys.Badge;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,8 +13,10 @@ import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,6 +88,11 @@ class FacadeRulesTests {
 
         final List<String> alias = passedOn;
         final Set<String> keys = viewed.keySet();
+    }
+
+    static final class Badges {
+        @ReplicatedState
+        final SequencedSet<Badge> issued = new LinkedHashSet<>(List.of(new Badge(1), new Badge(2)));
     }
 
     private final Logged<Bank> logged = new Logged<>(new Bank(), Bank::fill);
@@ -171,6 +179,15 @@ class FacadeRulesTests {
                 bank.words.set(i % 3, i % 2 == 0 ? "even" : "odd");
             }
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(writes);
+        });
+    }
+
+    @Test
+    void aChangedKeyThatOnlyTheReversedSetFindsIsRestored() {
+        new Logged<>(new Badges()).assertRollsBack(badges -> {
+            Badge last = badges.issued.getLast();
+            last.number = 3;
+            assertThat(badges.issued.reversed().remove(last)).isTrue();
         });
     }
 

@@ -2,6 +2,7 @@ package io.raftify.replication.undo;
 
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,14 @@ final class SetWatcher extends KeyedWatcher {
         return stored;
     }
 
+    /** A reversed {@code LinkedHashSet} searches by {@code equals} alone, so it can remove a changed key that no lookup finds. */
     @Precedes("remove")
     @Nullable Object beforeRemove(@Nullable Object element) {
-        beforeWrite(element, true);
+        if (guard.target instanceof LinkedHashSet && !(target instanceof LinkedHashSet)) {
+            saveContent();
+        } else {
+            beforeWrite(element, true);
+        }
         return element;
     }
 
