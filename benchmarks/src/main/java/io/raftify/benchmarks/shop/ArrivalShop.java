@@ -40,7 +40,7 @@ final class ArrivalShop implements AutoCloseable {
         this.orders = new RandomOrders(settings.entries());
         this.audit = Audit.afterLoading(orders, List.of(Job.PLACE));
         this.cluster = new BeanCluster(
-                baseline == null ? "bean" : "baseline", Shop.class, HostProcess.starterClassPath(baseline), settings, BeanShop.rollbackOf(baseline).toArray(String[]::new));
+                baseline == null ? "bean" : "baseline", Shop.class, HostProcess.starterClassPath(baseline), settings);
     }
 
     void start() throws Exception {

@@ -43,7 +43,7 @@ final class BeanBank implements ShopSystem {
 
     /** A cluster whose journal goes to the database at this URL. */
     static BeanCluster withJournal(String url, @Nullable Baseline baseline, Settings settings) {
-        List<String> properties = new ArrayList<>(List.of(BeanShop.propertiesOfTransactions(baseline)));
+        List<String> properties = new ArrayList<>(BeanShop.PROPERTIES);
         properties.add("--" + TransfersTable.URL + "=" + url);
         return new BeanCluster(
                 buildOf(baseline) + "-journal",
@@ -76,7 +76,7 @@ final class BeanBank implements ShopSystem {
                         Bank.class,
                         HostProcess.starterClassPath(baseline),
                         settings,
-                        BeanShop.propertiesOfTransactions(baseline));
+                        BeanShop.PROPERTIES.toArray(String[]::new));
         cluster().start(3);
         cluster().upgradeFormat();
     }

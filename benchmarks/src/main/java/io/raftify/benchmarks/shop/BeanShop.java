@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The shop on three members. Callers run in the leader's process. */
@@ -61,16 +60,7 @@ final class BeanShop implements ShopSystem {
                 jobs[0].saves() ? Drafts.class : Shop.class,
                 HostProcess.starterClassPath(baseline),
                 settings,
-                jobs[0].saves() ? PROPERTIES.toArray(String[]::new) : propertiesOfTransactions(baseline));
-    }
-
-    static String[] propertiesOfTransactions(@Nullable Baseline baseline) {
-        return Stream.concat(PROPERTIES.stream(), rollbackOf(baseline).stream()).toArray(String[]::new);
-    }
-
-    /** A baseline may roll a command back only on request, and must run the same transaction as this build. */
-    static List<String> rollbackOf(@Nullable Baseline baseline) {
-        return baseline == null ? List.of() : List.of("--raftify.proposal.atomic=true");
+                PROPERTIES.toArray(String[]::new));
     }
 
     @Override

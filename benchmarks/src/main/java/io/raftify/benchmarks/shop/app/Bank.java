@@ -25,7 +25,7 @@ public class Bank implements Sized {
     @ReplicatedState
     private final StoredMap<Long, Long> balances = StoredMap.create();
 
-    @ReplicatedCommand("bank.transfer")
+    @ReplicatedCommand(value = "bank.transfer", atomic = true)
     public void transfer(Transfer transfer, @Nullable CommandContext context) {
         balances.merge(transfer.from(), -transfer.cents(), Long::sum);
         balances.merge(transfer.to(), transfer.cents(), Long::sum);

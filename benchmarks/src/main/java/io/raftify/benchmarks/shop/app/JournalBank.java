@@ -24,7 +24,7 @@ public class JournalBank extends Bank {
     }
 
     /** Adds an entry for each number, and changes no balance. */
-    @ReplicatedCommand("bank.fill")
+    @ReplicatedCommand(value = "bank.fill", atomic = true)
     public void fill(long from, long to, @Nullable CommandContext context) {
         for (long number = from; number < to; number++) {
             transfers.add(new Transfer(number, number + 1, number), context);

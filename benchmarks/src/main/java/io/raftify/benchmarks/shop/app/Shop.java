@@ -61,24 +61,24 @@ public class Shop implements Sized {
         }
     }
 
-    @ReplicatedCommand("shop.place")
+    @ReplicatedCommand(value = "shop.place", atomic = true)
     public Receipt place(@IdempotencyKey UUID key, Order order) {
         return book(order);
     }
 
-    @ReplicatedCommand("shop.place-async")
+    @ReplicatedCommand(value = "shop.place-async", atomic = true)
     public CompletableFuture<Receipt> placeAsync(@IdempotencyKey UUID key, Order order) {
         return CompletableFuture.completedFuture(book(order));
     }
 
-    @ReplicatedCommand("shop.place-all")
+    @ReplicatedCommand(value = "shop.place-all", atomic = true)
     public void placeAll(List<Order> batch) {
         for (Order order : batch) {
             book(order);
         }
     }
 
-    @ReplicatedCommand("shop.checkout")
+    @ReplicatedCommand(value = "shop.checkout", atomic = true)
     public Receipt checkout(@IdempotencyKey UUID key, Order order, @Nullable CommandContext context) {
         Objects.requireNonNull(context);
         context.schedule(EXPIRE, order.id().toString(), PAYMENT_PERIOD);

@@ -1,4 +1,4 @@
-/** A small shop, written as the guide teaches. */
+/** A small shop, written as the guide teaches. The transactions state {@code atomic = true}, so that a baseline of preview 11 rolls them back too. */
 @NullMarked
 package io.raftify.benchmarks.shop.app;
 

@@ -12,11 +12,9 @@ import io.raftify.internal.FormatFeature;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.member.dedup.ExactlyOnce;
 import io.raftify.member.wire.Entry;
-import io.raftify.node.StateSnapshot;
 import io.raftify.replication.ReplicatedBeans;
 import io.raftify.replication.ReplicatedStateMachine;
 import io.raftify.replication.StoredMap;
-import io.raftify.replication.StreamedState;
 import io.raftify.replication.TestParts;
 import io.raftify.replication.state.ApplicationState;
 import io.raftify.replication.state.StateDigests;
@@ -24,7 +22,6 @@ import io.raftify.testnode.SingleMemberNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -198,31 +195,6 @@ class UnmodifiableCollectionsTests {
             collections.clear();
             plan = Collections.emptyMap();
             throw new IllegalStateException("undone");
-        }
-    }
-
-    static class Roster implements StreamedState {
-
-        @ReplicatedState
-        final List<Player> players = new ArrayList<>();
-
-        final List<Player> index = new ArrayList<>();
-
-        @ReplicatedCommand("roster.add")
-        public void add() {
-            players.add(new Player());
-            index.add(players.getLast());
-        }
-
-        @Override
-        public StateSnapshot snapshot() {
-            return out -> {};
-        }
-
-        @Override
-        public void restore(InputStream in) {
-            index.clear();
-            index.addAll(players);
         }
     }
 
@@ -618,53 +590,6 @@ class UnmodifiableCollectionsTests {
         });
     }
 
-    private static List<List<String>> answersAfterTheRaise(ThrowingConsumer<Running> atLevel4) {
-        List<List<String>> answers = new ArrayList<>();
-        run(4, member -> {
-            member.proxy().fill();
-            atLevel4.acceptThrows(member);
-            member.node().setFormatLevel(LEVEL);
-            member.proxy().fill();
-            answers.addAll(member.proxy().ask());
-        });
-        return answers;
-    }
-
-    @Test
-    void afterTheRaiseAMemberWithOriginalsAnswersLikeOneThatHasRestoredViews() {
-        assertThat(answersAfterTheRaise(member -> {})).isEqualTo(answersAfterTheRaise(Running::restart));
-    }
-
-    @Test
-    void theRaiseReplacesNoObjectOfAMemberWithoutOriginals() {
-        run(4, member -> {
-            member.proxy().fill();
-            member.restart();
-            Collection<String> view = member.shelf().collections.getFirst();
-
-            member.node().setFormatLevel(LEVEL);
-            member.proxy().fill();
-
-            assertThat(member.shelf().collections.getFirst()).isSameAs(view);
-        });
-    }
-
-    @Test
-    void theRaiseRestoresAStreamedIndexOfTheReplacedObjects() {
-        context(Roster.class).run(context -> {
-            SingleMemberNode node = context.getBean(SingleMemberNode.class);
-            Roster roster = AopTestUtils.getUltimateTargetObject(context.getBean(Roster.class));
-            node.setFormatLevel(4);
-            context.getBean(Roster.class).add();
-            Player original = roster.players.getFirst();
-
-            node.setFormatLevel(LEVEL);
-            context.getBean(Roster.class).add();
-
-            assertThat(roster.index).isEqualTo(roster.players).doesNotContain(original);
-        });
-    }
-
     @Test
     void aSnapshotOfLevel5KeepsItsKindsOnAMemberThatWasAtLevel4() {
         run(LEVEL, leader -> {
@@ -680,19 +605,6 @@ class UnmodifiableCollectionsTests {
 
                 assertThat(behind.proxy().ask()).isEqualTo(leader.proxy().ask());
             });
-        });
-    }
-
-    @Test
-    void aStateThatCannotBeSerializedSurvivesTheRaise() {
-        run(4, member -> {
-            member.proxy().fill();
-            member.shelf().maps.add(Collections.synchronizedMap(new HashMap<>()));
-
-            member.node().setFormatLevel(LEVEL);
-            member.proxy().fill();
-
-            assertThat(member.shelf().maps).hasSize(3);
         });
     }
 

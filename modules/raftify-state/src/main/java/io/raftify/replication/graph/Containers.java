@@ -108,12 +108,6 @@ enum Containers {
         return kind.number() | (this == WITHOUT_COMPARATORS ? 0 : order << Orders.KIND_BITS);
     }
 
-    /** Whether only {@link #EXACT} gives this stored number. */
-    static boolean isOfLevel5(int number) {
-        return FactoryKind.numbered(number) != null
-                || ViewKinds.contains(ContainerKind.numbered(number & ((1 << Orders.KIND_BITS) - 1)));
-    }
-
     private static @Nullable ContainerKind inCall(Shape shape, Object container, @Nullable Comparator<?> comparator) {
         if (ContainerKind.isMoreThanItsElements(container)) {
             return null;

@@ -41,17 +41,12 @@ public final class StateGraphs {
 
     /** Begins a graph for {@link Captured#writeTo}. */
     public Captured captureForImage() {
-        return new Captured(shapes.containers(), false);
-    }
-
-    /** Begins a graph for {@link Captured#hasKindsOfLevel5}, at any format level. */
-    public Captured captureAsAtLevel5() {
-        return new Captured(Containers.EXACT, false);
+        return new Captured(false);
     }
 
     /** Begins a graph for {@link Captured#digest}. */
     public Captured captureForDigest() {
-        return new Captured(shapes.containers(), true);
+        return new Captured(true);
     }
 
     /**
@@ -105,8 +100,8 @@ public final class StateGraphs {
 
         private final Capture capture;
 
-        private Captured(Containers containers, boolean forDigest) {
-            this.capture = new Capture(containers, forDigest);
+        private Captured(boolean forDigest) {
+            this.capture = new Capture(shapes.containers(), forDigest);
         }
 
         /** Names the initial container of a root. Call this before adding a root that can refer to the container. */
@@ -131,11 +126,6 @@ public final class StateGraphs {
         /** The share of one root in {@link #size()}. */
         public long sizeOf(int root) {
             return capture.sizeOf(root);
-        }
-
-        /** Whether it holds an unmodifiable collection that format level 4 restores as another kind. */
-        public boolean hasKindsOfLevel5() {
-            return capture.hasKindsOfLevel5();
         }
 
         /** Hashes the first root and all that it refers to. */

@@ -5,7 +5,6 @@ import io.raftify.replication.encoding.containers.ContainerKind;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -28,18 +27,7 @@ final class ViewKinds {
             Collections.unmodifiableSequencedSet(new LinkedHashSet<>()).getClass(),
             Collections.unmodifiableCollection(new LinkedHashSet<>()).getClass());
 
-    private static final Set<ContainerKind> KINDS = EnumSet.of(
-            ContainerKind.VIEW_OF_TREE_MAP,
-            ContainerKind.VIEW_OF_TREE_SET,
-            ContainerKind.COLLECTION_VIEW_OF_TREE_SET,
-            ContainerKind.NULL_REJECTING_MAP,
-            ContainerKind.NULL_REJECTING_SET);
-
     private ViewKinds() {}
-
-    static boolean contains(@Nullable ContainerKind kind) {
-        return KINDS.contains(kind);
-    }
 
     /**
      * The stored number of the kind and the comparator; 0 if the container needs none of these kinds.

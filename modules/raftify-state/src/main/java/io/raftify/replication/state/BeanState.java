@@ -32,11 +32,6 @@ public record BeanState(
                 streamed != null && streamed.isBounded() ? null : streamed);
     }
 
-    /** The same without what the bean writes itself. */
-    public BeanState withoutStream() {
-        return new BeanState(name, type, fields, null);
-    }
-
     /** The types of the fields in words, as they stand in snapshots, by the fields' names. */
     public Map<String, String> schemas() {
         Map<String, String> schemas = new LinkedHashMap<>();
