@@ -70,7 +70,10 @@ final class BeanBank implements ShopSystem {
     @Override
     public void start() throws Exception {
         cluster = receiver != null
-                ? withJournal(receiver.createJournalSchema(buildOf(baseline)) + "&reWriteBatchedInserts=true", baseline, settings)
+                ? withJournal(
+                        receiver.createJournalSchema(buildOf(baseline)) + "&reWriteBatchedInserts=true",
+                        baseline,
+                        settings)
                 : new BeanCluster(
                         buildOf(baseline) + "-bank",
                         Bank.class,

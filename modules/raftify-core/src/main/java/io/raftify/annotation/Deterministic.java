@@ -99,7 +99,8 @@ public @interface Deterministic {
         DERIVED,
         /**
          * Code depends on the identity of an object. That includes a command that compares two collections of the state with {@code ==},
-         * or asks one for its class, because a generated subclass can stand in for a collection during a command.
+         * or asks one for its class, because a generated subclass can stand in for a collection during a command. It also includes
+         * a {@code WeakHashMap} or an {@code IdentityHashMap} in the state.
          */
         IDENTITY,
         /** A command depends on the iteration order of a collection. */

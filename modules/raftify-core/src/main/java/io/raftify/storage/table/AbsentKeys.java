@@ -105,7 +105,7 @@ final class AbsentKeys {
             if (!closed) {
                 log.warn(
                         "The keys of {} could not be read into a filter: {}. Lookups of absent keys are slower until this member"
-                                + " restarts. If the file is damaged, see docs/storage.md.",
+                                + " restarts. Check the file with 'raftify verify'.",
                         generation.path(),
                         failed.toString());
             }

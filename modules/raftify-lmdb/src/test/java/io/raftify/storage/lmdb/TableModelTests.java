@@ -233,7 +233,9 @@ class TableModelTests {
             try (StateTablesView view = member.tables.current().view(Set.of(name))) {
                 StateTable table = name.equals(UNSCANNED) ? view.table(name) : member.table(name);
                 assertSame(TableFixture.all(table, false), List.copyOf(rows.entrySet()));
-                assertSame(TableFixture.all(table, true), List.copyOf(rows.descendingMap().entrySet()));
+                assertSame(
+                        TableFixture.all(table, true),
+                        List.copyOf(rows.descendingMap().entrySet()));
             }
             assertThat(rows.isEmpty() || member.tables.current().names().contains(name))
                     .isTrue();

@@ -157,7 +157,8 @@ final class RemoteCaller {
                                     ? forms.kotlinSchema(signature).text()
                                     : "")
                     .setPayload(UnsafeByteOperations.unsafeWrap(
-                            codecs.encodeExactly(signature, written(arguments), Codecs.Tolerance.NONE).payload()))
+                            codecs.encodeExactly(signature, written(arguments), Codecs.Tolerance.NONE)
+                                    .payload()))
                     .build();
         }
 

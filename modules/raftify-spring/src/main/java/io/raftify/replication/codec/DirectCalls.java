@@ -29,7 +29,8 @@ final class DirectCalls {
                 ? known
                 : arguments.computeIfAbsent(
                         method.argumentTypes(),
-                        types -> new DirectArguments(types.stream().map(this::of).toList()));
+                        types ->
+                                new DirectArguments(types.stream().map(this::of).toList()));
     }
 
     DirectValues resultOf(ReplicatedMethod method) {
@@ -41,6 +42,7 @@ final class DirectCalls {
         return known != null
                 ? known
                 : values.computeIfAbsent(
-                        type, each -> new DirectValues(format, ResolvableType.forType(each), DirectValues.Omitted.NONE));
+                        type,
+                        each -> new DirectValues(format, ResolvableType.forType(each), DirectValues.Omitted.NONE));
     }
 }

@@ -38,16 +38,27 @@ class DirectArgumentsTests {
     private static final CborFormat PLAIN = new CborFormat();
     private static final CborFormat OF_ARGUMENTS = PLAIN.forArguments();
     private static final CborFormat HASHED = PLAIN.forEquality();
-    private static final CborFormat HASHED_WITHOUT_NULLS = PLAIN.withoutAbsentFields().forEquality();
+    private static final CborFormat HASHED_WITHOUT_NULLS =
+            PLAIN.withoutAbsentFields().forEquality();
 
     enum Unit {
         PIECE,
         BOX
     }
 
-    record Line(int item, @Nullable String title, BigDecimal price, Unit unit, @Added @Nullable Long batch) {}
+    record Line(
+            int item,
+            @Nullable String title,
+            BigDecimal price,
+            Unit unit,
+            @Added @Nullable Long batch) {}
 
-    record Order(@Nullable Instant placed, LocalDate due, LocalDateTime seen, @Nullable Line gift, List<Line> lines) {}
+    record Order(
+            @Nullable Instant placed,
+            LocalDate due,
+            LocalDateTime seen,
+            @Nullable Line gift,
+            List<Line> lines) {}
 
     private static final List<ResolvableType> TYPES = List.of(
             forClass(UUID.class),
