@@ -22,13 +22,6 @@ final class PostgresBank implements ShopSystem {
             create table transfers (id bigserial primary key, source bigint, target bigint, cents bigint);
             """;
 
-    private static final String JOURNAL_TABLES = """
-            create schema %1$s;
-            create table %1$s.journal_transfers (id bigint primary key, source bigint, target bigint, cents bigint);
-            create table %1$s.raftify_journal (name varchar(200) primary key, last_position varchar(40) not null);
-            insert into %1$s.raftify_journal values ('transfers', '0:0');
-            """;
-
     private final PostgresServers servers;
     private final Settings settings;
     private final PostgresPools pools = new PostgresPools();
@@ -64,7 +57,12 @@ final class PostgresBank implements ShopSystem {
     String createJournalSchema(String schema) throws SQLException {
         try (Connection connection = servers.connect();
                 Statement statement = connection.createStatement()) {
-            statement.execute(JOURNAL_TABLES.formatted(schema));
+            statement.execute("""
+                    create schema %1$s;
+                    create table %1$s.journal_transfers (id bigint primary key, source bigint, target bigint, cents bigint);
+                    create table %1$s.raftify_journal (name varchar(200) primary key, last_position varchar(40) not null);
+                    insert into %1$s.raftify_journal values ('transfers', '0:0');
+                    """.formatted(schema));
         }
         return servers.url() + "&currentSchema=" + schema;
     }

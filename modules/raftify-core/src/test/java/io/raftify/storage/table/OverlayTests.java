@@ -121,6 +121,7 @@ class OverlayTests {
     }
 
     /** Returns the number of frames from the end of the stack to this one. */
+    @SuppressWarnings("InfiniteRecursion") // It ends with the stack.
     private static int scanNearEndOfStack(Overlay overlay, int spareFrames) {
         int frames;
         try {
