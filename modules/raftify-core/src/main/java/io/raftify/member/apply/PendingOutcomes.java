@@ -8,9 +8,13 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The proposers of committed entries. Each waits until its entry is applied, and until the referee lets the outcome out. Thread-safe. */
 final class PendingOutcomes {
+
+    private static final Logger log = LoggerFactory.getLogger(PendingOutcomes.class);
 
     /** After this time, the proposer sends its entry again, possibly to another leader. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -26,6 +30,9 @@ final class PendingOutcomes {
         @Nullable Outcome outcome;
 
         long lastCommand;
+
+        /** Whether the referee has let the outcome out, which is final. */
+        boolean released;
 
         Proposer(long index, Consumer<Outcome> ended) {
             this.index = index;
@@ -57,6 +64,15 @@ final class PendingOutcomes {
         }
     }
 
+    /** Asks the referee about the outcomes that wait for their batch. Call it before the referee stops letting outcomes out. */
+    synchronized void releaseReady() {
+        for (Proposer proposer : applied) {
+            if (isHeld(proposer)) {
+                return;
+            }
+        }
+    }
+
     /** The state from which the outcomes come is no longer used. */
     synchronized void abandon(String reason) {
         applied.addAll(unapplied);
@@ -85,14 +101,14 @@ final class PendingOutcomes {
      * outcomes, which keeps their order.
      */
     void deliver() {
-        Proposer next = beginDelivery();
-        try {
-            for (; next != null; next = continueDelivery()) {
+        for (Proposer next = beginDelivery(); next != null; next = continueDelivery()) {
+            try {
                 next.ended.accept(next.outcome != null ? forCaller(next.outcome) : UNCONFIRMED);
-            }
-        } finally {
-            if (next != null) {
-                endDelivery();
+            } catch (RuntimeException | Error failed) {
+                log.error(
+                        "The outcome of entry {} has not reached its caller, whose call ends at its deadline",
+                        next.index,
+                        failed);
             }
         }
     }
@@ -102,13 +118,10 @@ final class PendingOutcomes {
     }
 
     private synchronized @Nullable Proposer continueDelivery() {
+        delivering = false; // Also if the referee throws.
         Proposer next = nextDue();
         delivering = next != null;
         return next;
-    }
-
-    private synchronized void endDelivery() {
-        delivering = false;
     }
 
     private Outcome forCaller(Outcome outcome) {
@@ -132,9 +145,11 @@ final class PendingOutcomes {
 
     /** Only a result depends on what the commands have computed. */
     private boolean isHeld(Proposer proposer) {
-        return proposer.outcome != null
-                && proposer.outcome.kind() == Outcome.Kind.RESULT
-                && !referee.mayExpose(proposer.lastCommand);
+        if (proposer.released || proposer.outcome == null || proposer.outcome.kind() != Outcome.Kind.RESULT) {
+            return false;
+        }
+        proposer.released = referee.mayExpose(proposer.lastCommand);
+        return !proposer.released;
     }
 
     private static boolean isOverdue(Proposer proposer) {

@@ -80,7 +80,12 @@ final class AbsentKeys {
     /** Starts to build a filter if one is due. Does not wait for it. */
     void renewIfDue() {
         if (!closed && isDue() && building.compareAndSet(false, true)) {
-            DaemonThreads.named("raftify-key-filter").newThread(this::renew).start();
+            try {
+                DaemonThreads.named("raftify-key-filter").newThread(this::renew).start();
+            } catch (OutOfMemoryError noThread) {
+                building.set(false);
+                giveUp(noThread);
+            }
         }
     }
 
@@ -102,17 +107,21 @@ final class AbsentKeys {
                 build(filter);
             }
         } catch (IOException | RuntimeException | OutOfMemoryError failed) {
-            if (!closed) {
-                log.warn(
-                        "The keys of {} could not be read into a filter: {}. Lookups of absent keys are slower until this member"
-                                + " restarts. Check the file with 'raftify verify'.",
-                        generation.path(),
-                        failed.toString());
-            }
-            close();
+            giveUp(failed);
         } finally {
             building.set(false);
         }
+    }
+
+    private void giveUp(Throwable failed) {
+        if (!closed) {
+            log.warn(
+                    "The keys of {} could not be read into a filter: {}. Lookups of absent keys are slower until this member"
+                            + " restarts. Check the file with 'raftify verify'.",
+                    generation.path(),
+                    failed.toString());
+        }
+        close();
     }
 
     private long estimatedKeys() {

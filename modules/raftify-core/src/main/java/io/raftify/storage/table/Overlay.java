@@ -15,7 +15,7 @@ final class Overlay {
     private final RowTree tree;
     private long treeBytes;
 
-    /** @param sorted whether scans are expected, so that all changes go to the tree */
+    /** @param sorted whether all changes go to the tree */
     Overlay(boolean sorted) {
         this(new RowHash(), new RowTree(), 0);
         if (sorted) {
@@ -51,14 +51,10 @@ final class Overlay {
         }
     }
 
-    /** Only if no rows are below this overlay. Then only a key in the hash needs a deletion, so removed keys do not pile up. */
+    /** Only for an overlay that was created sorted, and has no rows below it. */
     void remove(byte[] key) {
-        if (hashed.get(key, KeyHash.of(key)) != null) {
-            put(key, Row.DELETED);
-        } else {
-            byte[] before = tree.remove(key);
-            treeBytes -= before == null ? 0 : Row.heapBytes(key, before);
-        }
+        byte[] before = tree.remove(key);
+        treeBytes -= before == null ? 0 : Row.heapBytes(key, before);
     }
 
     /** Takes constant time. Several threads may copy an overlay while it does not change. */

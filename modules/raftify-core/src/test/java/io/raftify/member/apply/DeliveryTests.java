@@ -26,6 +26,7 @@ class DeliveryTests {
 
     private final List<Delivered> delivered = new CopyOnWriteArrayList<>();
     private final ApplyWork work = new ApplyWork();
+    private volatile Runnable write = () -> {};
     private volatile long lastCommand;
     private volatile long recordedThrough = Long.MAX_VALUE;
 
@@ -37,6 +38,7 @@ class DeliveryTests {
 
         @Override
         public boolean mayExpose(long command) {
+            write.run();
             return command <= recordedThrough;
         }
     });
@@ -111,6 +113,19 @@ class DeliveryTests {
 
         apply(4, 100);
         assertThat(delivered).hasSize(4);
+    }
+
+    @Test
+    void stopDoesNotWaitForAWriteThatHangs() {
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        write = hanging::join;
+        expect(1, outcome -> record(1, outcome));
+        try {
+            delivery.close();
+            assertThat(delivered).isEmpty();
+        } finally {
+            hanging.complete(null);
+        }
     }
 
     @Test

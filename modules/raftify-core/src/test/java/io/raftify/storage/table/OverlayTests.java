@@ -86,17 +86,6 @@ class OverlayTests {
     }
 
     @Test
-    void removedKeysDoNotPileUpWithoutACheckpoint() {
-        Overlay overlay = new Overlay(false);
-        for (int number = 0; number < 2 * RowHash.MAX_ROWS; number++) {
-            overlay.put(numbered(number), new byte[0]);
-            overlay.remove(numbered(number));
-        }
-
-        assertThat(overlay.size()).isLessThanOrEqualTo(RowHash.MAX_ROWS + 1);
-    }
-
-    @Test
     void scanThatOverflowsTheStackHidesNoLaterRow() throws IOException {
         for (int spareFrames = 0; spareFrames < 40; spareFrames++) {
             Overlay overlay = new Overlay(false);

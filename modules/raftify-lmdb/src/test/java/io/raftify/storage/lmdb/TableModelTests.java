@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,22 @@ class TableModelTests {
             }
             endTransfer(peer);
             compare(member, model);
+        }
+    }
+
+    @Test
+    void tableWithoutCheckpointsFreesReplacedAndRemovedRows(@TempDir Path root) {
+        try (TableFixture member = new TableFixture(root, true)) {
+            member.durable = false;
+            member.fill(1_000, 1);
+            long filled = member.tables.overlayBytes();
+            member.assertFilled(1_000, 1);
+
+            member.fill(1_000, 2);
+            assertThat(member.tables.overlayBytes()).isEqualTo(filled);
+
+            IntStream.range(0, 1_000).forEach(row -> member.table("t").remove(TableFixture.key(row)));
+            assertThat(member.tables.overlayBytes()).isZero();
         }
     }
 
