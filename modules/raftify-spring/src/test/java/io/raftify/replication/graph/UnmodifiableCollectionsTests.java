@@ -33,14 +33,12 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -57,13 +55,17 @@ class UnmodifiableCollectionsTests {
 
     static final class Player {
         Collection<Player> team = List.of();
-        List<Collection<Player>> rivals = List.of();
     }
 
-    static final class Seat {
+    static final class Seat implements Comparable<Seat> {
         String row = "";
         Collection<Seat> neighbors = List.of();
         Map<Seat, String> distances = Map.of();
+
+        @Override
+        public int compareTo(Seat other) {
+            return row.compareTo(other.row);
+        }
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -379,42 +381,18 @@ class UnmodifiableCollectionsTests {
     }
 
     @Test
-    void aCycleKeepsTheKindsOfItsCollections() {
-        List<Function<Player, Collection<Player>>> factories = List.of(
-                List::of,
-                Set::of,
-                Collections::singleton,
-                Collections::singletonList,
-                player -> Collections.nCopies(2, player),
-                player -> new ArrayList<>(List.of(player)));
-        Random random = new Random(1);
-        List<Player> players = Stream.generate(Player::new).limit(300).toList();
-        List<Collection<Player>> teams = players.stream()
-                .map(player -> factories.get(random.nextInt(factories.size())).apply(player))
-                .toList();
-        for (Player player : players) {
-            player.team = teams.get(random.nextInt(teams.size()));
-            List<Collection<Player>> rivals = List.of(teams.get(random.nextInt(teams.size())), player.team);
-            player.rivals = random.nextBoolean() ? rivals : new ArrayList<>(rivals);
-        }
+    void aViewOfATreeKeepsItsOrderAfterItsKeysHaveChanged() {
+        List<Seat> seats = List.of(Seat.in("a"), Seat.in("b"), Seat.in("c"));
         run(LEVEL, member -> {
-            member.shelf().teams.addAll(teams);
-            List<String> digests = member.digests();
+            member.shelf().rows.add(Collections.unmodifiableSet(new TreeSet<>(seats)));
+            seats.getFirst().row = "d";
 
             member.restart();
 
-            assertThat(classesIn(member.shelf().teams)).isEqualTo(classesIn(teams));
-            assertThat(member.digests()).isEqualTo(digests);
-            assertThat(member.node().warnings()).doesNotContainKey("inexactValues");
+            assertThat(member.shelf().rows.getFirst())
+                    .extracting(seat -> seat.row)
+                    .containsExactly("d", "b", "c");
         });
-    }
-
-    private static List<Class<?>> classesIn(List<Collection<Player>> teams) {
-        return teams.stream()
-                .map(team -> team.iterator().next())
-                .flatMap(player -> Stream.of(player.team, player.rivals, player.rivals.getFirst()))
-                .<Class<?>>map(Object::getClass)
-                .toList();
     }
 
     @Test

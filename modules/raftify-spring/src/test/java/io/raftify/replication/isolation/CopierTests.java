@@ -100,8 +100,15 @@ class CopierTests {
 
         Object copy = assertCopied(original);
 
-        assertThat(ContainerKind.of(copy))
-                .isEqualTo(kind == ContainerKind.FIXED_SIZE_LIST ? ContainerKind.ARRAY_LIST : kind);
+        // Only a snapshot tells these kinds from a plain view.
+        ContainerKind expected = switch (kind) {
+            case VIEW_OF_TREE_SET, NULL_REJECTING_SET -> ContainerKind.UNCHANGEABLE_SET;
+            case VIEW_OF_TREE_MAP, NULL_REJECTING_MAP -> ContainerKind.UNCHANGEABLE_MAP;
+            case COLLECTION_VIEW_OF_TREE_SET -> ContainerKind.UNCHANGEABLE_COLLECTION;
+            case FIXED_SIZE_LIST -> ContainerKind.ARRAY_LIST;
+            default -> kind;
+        };
+        assertThat(ContainerKind.of(copy)).isEqualTo(expected);
     }
 
     static Stream<Named<Function<NavigableMap<Item, Item>, Object>>> views() {

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.JacksonIOException;
 
@@ -41,7 +40,7 @@ import tools.jackson.core.exc.JacksonIOException;
  * a container may include its {@linkplain Orders comparator}. From format level 5 on, the kind may be a {@link FactoryKind}.
  *
  * <p>An object stands behind all that it refers to, so that it can be created whole. Where objects refer to each other in a circle, one
- * is created empty before and filled later. A factory needs its elements at once, so another object of its circle is chosen. No object stands inside another one, so that a graph may be as deep as it likes.
+ * is created empty before and filled later. No object stands inside another one, so that a graph may be as deep as it likes.
  */
 final class GraphWriter {
 
@@ -58,10 +57,6 @@ final class GraphWriter {
     private final IdentityNumbers flat;
     private final Deque<Visit> stack = new ArrayDeque<>();
     private final Map<Shape, Integer> shapeNumbers = new HashMap<>();
-
-    /** The visits that continue when a factory's container is written, by that container. */
-    private final Map<Node, List<Visit>> suspended = new HashMap<>();
-
     private int written;
 
     /** An object, and how many of the places in it have been looked at. */
@@ -71,9 +66,6 @@ final class GraphWriter {
         private final Tape.Reader content;
         private final int places;
         private int next;
-
-        /** The object in the last of those places, if its own visit was given up. */
-        private @Nullable Node interrupted;
 
         Visit(Node node, Tape.Reader content) {
             this.node = node;
@@ -131,30 +123,19 @@ final class GraphWriter {
             long before = counted.count() + out.streamWriteOutputBuffered();
             visit(capture.shape(root), capture.root(root));
             while (!stack.isEmpty()) {
-                advance(stack.element());
+                Visit visit = stack.peek();
+                if (visit.next < visit.places) {
+                    visit(visit.node.shape.part(visit.next++), visit.content);
+                } else {
+                    stack.pop();
+                    write(visit.node);
+                }
             }
             out.writeNumber(ROOT);
             place(capture.shape(root), capture.root(root));
             sizes[root] = counted.count() + out.streamWriteOutputBuffered() - before;
         }
         return sizes;
-    }
-
-    private void advance(Visit visit) {
-        Node interrupted = visit.interrupted;
-        if (interrupted != null) {
-            visit.interrupted = null;
-            enter(interrupted);
-        } else if (visit.next < visit.places) {
-            visit(visit.node.shape.part(visit.next++), visit.content);
-        } else {
-            stack.pop();
-            write(visit.node);
-            List<Visit> waiting = suspended.isEmpty() ? null : suspended.remove(visit.node);
-            if (waiting != null) {
-                waiting.forEach(stack::push);
-            }
-        }
     }
 
     /** Only the shapes that this graph needs, so that its size does not grow with the model. */
@@ -208,57 +189,13 @@ final class GraphWriter {
             }
             return;
         }
-        enter(capture.node(shape, value, at));
-    }
-
-    private void enter(Node node) {
+        Node node = capture.node(shape, value, at);
         if (node.number == UNSEEN) {
             node.number = UNDER_WAY;
             stack.push(new Visit(node, capture.content(node)));
         } else if (node.number == UNDER_WAY) {
-            Visit holder = isOfAFactory(node) ? nearestFillableAbove(node) : null;
-            if (holder != null) {
-                suspend(holder, node);
-            } else {
-                shell(node);
-            }
+            shell(node);
         }
-    }
-
-    private boolean isOfAFactory(Node node) {
-        return node.shape.kind().mayStay()
-                && FactoryKind.numbered(
-                                Head.of(node.shape, capture.content(node)).kind())
-                        != null;
-    }
-
-    /** Null if no object in the circle through this one can be filled later. */
-    @SuppressWarnings("ReferenceEquality")
-    private @Nullable Visit nearestFillableAbove(Node start) {
-        for (Visit visit : stack) {
-            Node node = visit.node;
-            if (node == start) {
-                break;
-            }
-            if (node.number != UNDER_WAY
-                    || (!isOfAFactory(node) && GraphReader.canBeFilledLater(node.shape, node.origin))) {
-                return visit;
-            }
-        }
-        return null;
-    }
-
-    /** Creates the holder empty. The objects between it and the awaited container are visited again after that is written. */
-    @SuppressWarnings("ReferenceEquality")
-    private void suspend(Visit holder, Node awaited) {
-        for (Visit visit = stack.pop(); visit != holder; visit = stack.pop()) {
-            visit.node.number = UNSEEN;
-            holder.interrupted = visit.node;
-        }
-        if (holder.node.number == UNDER_WAY) {
-            shell(holder.node);
-        }
-        suspended.computeIfAbsent(awaited, container -> new ArrayList<>()).add(holder);
     }
 
     private void shell(Node node) {

@@ -46,7 +46,13 @@ final class ViewKinds {
                     "an unmodifiable view of a " + original.getName() + " cannot be created again; use a HashMap");
         }
         if (spliterator.hasCharacteristics(Spliterator.SORTED)) {
-            return numberOfSorted(shape, container, spliterator.getComparator());
+            // Mutable keys may have changed since they were sorted, and a new tree would give them another order.
+            if (shape.part(0).shape().isValue()) {
+                return numberOfSorted(shape, container, spliterator.getComparator());
+            }
+            if (spliterator.getComparator() != null) {
+                return 0;
+            }
         }
         if (!(keys instanceof Set<?>) || !rejectsNull(keys)) {
             return 0;

@@ -137,9 +137,9 @@ final class MapWatcher extends Watcher {
                 key, beforePut(key, value), (old, given) -> merged(key, function.apply(handOut(old), value))));
     }
 
-    /** The key has its note already. Only a removal needs another one, which also has the key's place. */
+    /** The key has its note already. A removal needs another one, which also has the key's place. So does a {@link ChangeWatch}, which knows only the latest write. */
     private @Nullable Object merged(@Nullable Object key, @Nullable Object value) {
-        return value == null ? computed(key, null) : takeIn(value);
+        return value == null || guard.log.watch != null ? computed(key, value) : takeIn(value);
     }
 
     @Precedes("replaceAll")
