@@ -30,9 +30,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,6 +49,8 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.util.AopTestUtils;
 
@@ -166,6 +173,15 @@ class UnmodifiableCollectionsTests {
 
         @ReplicatedState
         Map<Seat, Collection<Seat>> plan = Map.of();
+
+        @ReplicatedState
+        SequencedMap<String, String> tiers = new LinkedHashMap<>();
+
+        @ReplicatedState
+        SequencedSet<String> names = new LinkedHashSet<>();
+
+        @ReplicatedState
+        SequencedCollection<String> steps = new ArrayList<>();
 
         @ReplicatedCommand("shelf.fill")
         public void fill() {
@@ -377,6 +393,31 @@ class UnmodifiableCollectionsTests {
             member.shelf().maps.add(Collections.unmodifiableMap(new IdentityHashMap<>()));
 
             assertThatThrownBy(member.node()::writeSnapshot).hasMessageContaining("IdentityHashMap");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, false", "4, true", "5, false", "5, true"})
+    void aViewInASequencedFieldStaysUnmodifiable(int level, boolean sorted) {
+        SequencedMap<String, String> tiers = sorted ? new TreeMap<>() : new LinkedHashMap<>();
+        tiers.put("z", "1");
+        tiers.put("k", "2");
+        run(level, member -> {
+            Shelf shelf = member.shelf();
+            shelf.tiers = Collections.unmodifiableSequencedMap(tiers);
+            shelf.names = Collections.unmodifiableSequencedSet(tiers.sequencedKeySet());
+            shelf.steps = Collections.unmodifiableSequencedCollection(List.of("b", "a", "b"));
+            List<String> digests = member.digests();
+
+            member.restart();
+
+            assertThat(member.digests()).isEqualTo(digests);
+            assertThat(shelf.tiers).containsExactlyEntriesOf(tiers);
+            assertThat(shelf.names).containsExactlyElementsOf(tiers.keySet());
+            assertThat(shelf.steps).containsExactly("b", "a", "b");
+            assertThatThrownBy(shelf.tiers::pollFirstEntry).isInstanceOf(UnsupportedOperationException.class);
+            assertThatThrownBy(shelf.names::removeFirst).isInstanceOf(UnsupportedOperationException.class);
+            assertThatThrownBy(shelf.steps::removeFirst).isInstanceOf(UnsupportedOperationException.class);
         });
     }
 
