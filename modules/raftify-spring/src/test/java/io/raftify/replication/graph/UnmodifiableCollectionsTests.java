@@ -64,6 +64,22 @@ class UnmodifiableCollectionsTests {
         Collection<Player> team = List.of();
     }
 
+    /** Only its order tells whether two are the same. */
+    static final class Slot implements Comparable<Slot> {
+        int hour;
+
+        static Slot at(int hour) {
+            Slot slot = new Slot();
+            slot.hour = hour;
+            return slot;
+        }
+
+        @Override
+        public int compareTo(Slot other) {
+            return Integer.compare(hour, other.hour);
+        }
+    }
+
     static final class Seat implements Comparable<Seat> {
         String row = "";
         Collection<Seat> neighbors = List.of();
@@ -182,6 +198,9 @@ class UnmodifiableCollectionsTests {
 
         @ReplicatedState
         SequencedCollection<String> steps = new ArrayList<>();
+
+        @ReplicatedState
+        Set<Slot> slots = Set.of();
 
         @ReplicatedCommand("shelf.fill")
         public void fill() {
@@ -418,6 +437,17 @@ class UnmodifiableCollectionsTests {
             assertThatThrownBy(shelf.tiers::pollFirstEntry).isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(shelf.names::removeFirst).isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(shelf.steps::removeFirst).isInstanceOf(UnsupportedOperationException.class);
+        });
+    }
+
+    @Test
+    void aViewOfATreeFindsMutableKeysByTheirOrder() {
+        run(LEVEL, member -> {
+            member.shelf().slots = Collections.unmodifiableSet(new TreeSet<>(List.of(Slot.at(9), Slot.at(10))));
+
+            member.restart();
+
+            assertThat(member.shelf().slots.contains(Slot.at(9))).isTrue();
         });
     }
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.undo.LibraryConverters.Gauge;
 import io.raftify.replication.undo.LibraryConverters.Method;
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,6 +55,36 @@ class ConvertedValueRulesTests {
                 bean.locked.put(id, Document.of(id).body());
             }
         });
+    }
+
+    static class Tariff {
+        @ReplicatedState
+        Map<String, JsonNode> byName = Map.of();
+
+        @ReplicatedState
+        Map<BigDecimal, JsonNode> byAmount = Map.of();
+    }
+
+    @Test
+    void aViewOfATreeKeepsItsLookupsWhenAValueIsReplaced() {
+        Logged<Tariff> logged = new Logged<>(new Tariff());
+        logged.commit(bean -> {
+            TreeMap<String, JsonNode> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            names.put("Gold", Document.of("a").body());
+            bean.byName = Collections.unmodifiableSequencedMap(names);
+            bean.byAmount = Collections.unmodifiableMap(new TreeMap<>(
+                    Map.of(new BigDecimal("500.00"), Document.of("b").body())));
+        });
+
+        List<String> problems = logged.rollBack(bean -> {
+            ((ObjectNode) bean.byName.get("gold")).put("n", 6);
+            ((ObjectNode) bean.byAmount.get(new BigDecimal("500"))).put("n", 6);
+        });
+
+        assertThat(problems).isEmpty();
+        assertThat(logged.bean.byName.get("gold")).isEqualTo(Document.of("a").body());
+        assertThat(logged.bean.byAmount.get(new BigDecimal("500")))
+                .isEqualTo(Document.of("b").body());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class ViewKinds {
         }
         if (spliterator.hasCharacteristics(Spliterator.SORTED)) {
             // Mutable keys may have changed since they were sorted, and a new tree would give them another order.
-            if (shape.part(0).shape().isValue()) {
+            if (shape.part(0).shape().isValue() || ascend(keys, spliterator.getComparator())) {
                 return numberOfSorted(shape, container, spliterator.getComparator());
             }
             if (spliterator.getComparator() != null) {
@@ -59,6 +60,17 @@ final class ViewKinds {
         }
         return (container instanceof Map<?, ?> ? ContainerKind.NULL_REJECTING_MAP : ContainerKind.NULL_REJECTING_SET)
                 .number();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static boolean ascend(Collection<?> keys, @Nullable Comparator<?> comparator) {
+        Comparator<Object> order = (Comparator<Object>) (comparator != null ? comparator : Comparator.naturalOrder());
+        Object[] all = keys.toArray();
+        try {
+            return IntStream.range(1, all.length).allMatch(i -> order.compare(all[i - 1], all[i]) < 0);
+        } catch (RuntimeException ofAChangedKey) {
+            return false;
+        }
     }
 
     private static int numberOfSorted(Shape shape, Object view, @Nullable Comparator<?> comparator) {
