@@ -32,7 +32,7 @@ import java.lang.annotation.Target;
  * stored map can become a class whose fields are named like its keys.
  *
  * <p>When you wrap an argument, a result or a part of an event, change nothing else about it in that deployment. Otherwise, after a
- * rollback, the previous build cannot tell the wrapper from a map with the key {@code cents}, so it refuses the value.
+ * rollback, the previous build cannot tell the wrapper from a map with one key, so it refuses the value.
  *
  * <p>Wherever you refer to the data of a renamed bean, as in {@code raftify.state.discard}, keep using the original name.
  *

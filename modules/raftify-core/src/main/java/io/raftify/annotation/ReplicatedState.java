@@ -67,6 +67,9 @@ import java.lang.annotation.Target;
  *   <li>A value to a {@linkplain Formerly wrapper} or back, if the constructor does not change the value.
  * </ul>
  *
+ * <p>Other changes of a type are rejected, such as {@code UUID} to {@code String}, null to a primitive, a number to an
+ * {@code Instant}, or two keys that would become one.
+ *
  * <p>Some edits change the order of a stored map, a sorted map or set, an {@code EnumMap}, an {@code EnumSet} or a
  * priority queue:
  *
@@ -86,9 +89,6 @@ import java.lang.annotation.Target;
  *
  * <p>All members adopt the initial values that the first command of a cluster carries. Until that command, members that notice a
  * difference reject queries.
- *
- * <p>Other changes of a type are rejected, such as {@code UUID} to {@code String}, null to a primitive, a number to an
- * {@code Instant}, or two keys that would become one.
  *
  * <p>A helper may keep a reference to the collection or the atomic holder of a replicated field, because a restore fills it in place.
  * Every other object is replaced, and so is a collection with a converter.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step ends after 1,000 entries, or after it has read and written 4 MiB.
  *
- * <p>A sub-map limits the job to a range of keys.
+ * <p>To limit the job to a range of keys, pass the same sub-map to every step.
  *
  * @param <K> the key type of the map
  * @since 0.1.0

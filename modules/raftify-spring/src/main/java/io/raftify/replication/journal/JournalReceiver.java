@@ -26,7 +26,7 @@ public interface JournalReceiver<E> {
 
     /**
      * Stores the entries and {@code batch.to()} in one transaction. If the stored position is no longer {@code batch.from()}, it must throw and
-     * change nothing, because a former leader can send a batch late. A batch is never empty. After a failure, the next batch is smaller.
+     * change nothing, because a former leader can send a batch late. A batch is never empty.
      *
      * <p>After a failure, the leader halves the batch, down to one command, until one succeeds.
      */
