@@ -26,7 +26,7 @@ final class RecoveryCommands {
                 "Begins a new cluster of the member that is asked, alone, with all that it has.",
                 "For the loss of a majority, and for a member that was started from a backup.",
                 "If the recovered member was only cut off from a running majority, the old cluster keeps serving.",
-                "To undo the recovery, stop the member, and start it with an empty data directory.",
+                "Only in that case, undo the recovery: stop the member, and start it with an empty data directory.",
                 "Its writes since the recovery are then gone."
             })
     static final class Recover extends Subcommand {

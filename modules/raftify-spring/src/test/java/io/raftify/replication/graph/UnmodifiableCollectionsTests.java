@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.util.AopTestUtils;
 
@@ -81,6 +83,8 @@ class UnmodifiableCollectionsTests {
     }
 
     static final class Seat implements Comparable<Seat> {
+        static final Comparator<Seat> BY_ROW = Comparator.comparing(seat -> seat.row);
+
         String row = "";
         Collection<Seat> neighbors = List.of();
         Map<Seat, String> distances = Map.of();
@@ -451,11 +455,14 @@ class UnmodifiableCollectionsTests {
         });
     }
 
-    @Test
-    void aViewOfATreeKeepsItsOrderAfterItsKeysHaveChanged() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aViewOfATreeKeepsItsOrderAfterItsKeysHaveChanged(boolean withComparator) {
         List<Seat> seats = List.of(Seat.in("a"), Seat.in("b"), Seat.in("c"));
+        Set<Seat> tree = new TreeSet<>(withComparator ? Seat.BY_ROW : null);
+        tree.addAll(seats);
         run(LEVEL, member -> {
-            member.shelf().rows.add(Collections.unmodifiableSet(new TreeSet<>(seats)));
+            member.shelf().rows.add(Collections.unmodifiableSet(tree));
             seats.getFirst().row = "d";
 
             member.restart();
@@ -463,6 +470,7 @@ class UnmodifiableCollectionsTests {
             assertThat(member.shelf().rows.getFirst())
                     .extracting(seat -> seat.row)
                     .containsExactly("d", "b", "c");
+            assertThat(member.node().warnings().get("inexactValues")).contains("changed since they were sorted");
         });
     }
 

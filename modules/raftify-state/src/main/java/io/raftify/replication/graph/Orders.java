@@ -108,11 +108,20 @@ final class Orders {
 
     /** Reports a view that a snapshot restores with its order, but with lookups by {@code equals}. */
     void reportLost() {
+        reportView(
+                "loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class.");
+    }
+
+    /** The same, for a view of a tree whose keys are no longer in order. */
+    void reportBroken() {
+        reportView(
+                "has keys that have changed since they were sorted. A snapshot keeps their order, but the view then finds only equal keys. Copy the keys to a List, or the entries to a LinkedHashMap.");
+    }
+
+    private void reportView(String clause) {
         shapes.inexact()
-                .add(
-                        "An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
-                                + (field != null ? "." + field.getName() : "")
-                                + " loses its comparator in a snapshot, and then finds only equal keys. Use a TreeSet or TreeMap whose comparator is a static final field of that class.");
+                .add("An unmodifiable set or map in " + (owner != null ? owner : keys).getSimpleName()
+                        + (field != null ? "." + field.getName() : "") + " " + clause);
     }
 
     Comparator<?> withNumber(int number) {

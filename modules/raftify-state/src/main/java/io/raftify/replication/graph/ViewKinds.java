@@ -46,19 +46,19 @@ final class ViewKinds {
             throw new UnfitValueException(
                     "an unmodifiable view of a " + original.getName() + " cannot be created again; use a HashMap");
         }
-        if (spliterator.hasCharacteristics(Spliterator.SORTED)) {
-            // Mutable keys may have changed since they were sorted, and a new tree would give them another order.
-            if (shape.part(0).shape().isValue() || ascend(keys, spliterator.getComparator())) {
-                return numberOfSorted(shape, container, spliterator.getComparator());
-            }
-            if (spliterator.getComparator() != null) {
-                return 0;
-            }
+        if (!spliterator.hasCharacteristics(Spliterator.SORTED)) {
+            return keys instanceof Set<?> && rejectsNull(keys) ? numberOfNullRejecting(container) : 0;
         }
-        if (!(keys instanceof Set<?>) || !rejectsNull(keys)) {
-            return 0;
+        if (shape.part(0).shape().isValue() || ascend(keys, spliterator.getComparator())) {
+            return numberOfSorted(shape, container, spliterator.getComparator());
         }
-        return (container instanceof Map<?, ?> ? ContainerKind.NULL_REJECTING_MAP : ContainerKind.NULL_REJECTING_SET)
+        // Keys have changed since they were sorted, so a new tree would give them another order.
+        shape.orders().reportBroken();
+        return keys instanceof Set<?> ? numberOfNullRejecting(container) : 0;
+    }
+
+    private static int numberOfNullRejecting(Object view) {
+        return (view instanceof Map<?, ?> ? ContainerKind.NULL_REJECTING_MAP : ContainerKind.NULL_REJECTING_SET)
                 .number();
     }
 
