@@ -3,6 +3,7 @@ package io.raftify.benchmarks.harness;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,10 +11,12 @@ import java.util.stream.Stream;
 /** Another built checkout, whose raftify modules are measured beside those of this one. */
 public record Baseline(Path checkout) {
 
+    private static final String LIBRARIES = "benchmarks/target/lib";
+
     public Baseline {
-        if (!Files.isDirectory(classes(checkout, "autoconfigure"))) {
+        if (!Files.isDirectory(checkout.resolve(LIBRARIES))) {
             throw new IllegalArgumentException(
-                    checkout + " has no build. Set BENCHMARKS_BASELINE to a compiled checkout.");
+                    checkout + " has no build of the benchmarks. Run './mvnw -Pbenchmarks -DskipTests package' there.");
         }
     }
 
@@ -34,21 +37,21 @@ public record Baseline(Path checkout) {
         return directory.resolve("target/classes");
     }
 
-    /** The class path of a member, with this checkout's modules in place of the current ones. The test fixtures stay. */
+    /**
+     * The class path of a member, with this checkout's modules in place of the current ones. The libraries of its own benchmarks come
+     * first, because its modules may not run with later versions. The test fixtures stay.
+     */
     public String replaceRaftifyIn(String current) {
-        return Stream.concat(
-                        classPath(
-                                "jraft",
-                                "asm",
-                                "core",
-                                "lmdb",
-                                "client",
-                                "state",
-                                "spring",
-                                "autoconfigure",
-                                "coordination"),
-                        Stream.of(current.split(File.pathSeparator, -1))
-                                .filter(entry -> !new File(entry).getName().matches("raftify-.*(?<!-tests\\.jar)")))
+        Stream<String> modules =
+                classPath("jraft", "asm", "core", "lmdb", "client", "state", "spring", "autoconfigure", "coordination");
+        File[] jars = checkout.resolve(LIBRARIES).toFile().listFiles();
+        Stream<String> libraries = Stream.of(Objects.requireNonNull(jars))
+                .filter(jar -> !jar.getName().startsWith("raftify-"))
+                .map(File::toString)
+                .sorted();
+        Stream<String> rest = Stream.of(current.split(File.pathSeparator, -1))
+                .filter(entry -> !new File(entry).getName().matches("raftify-.*(?<!-tests\\.jar)"));
+        return Stream.concat(Stream.concat(modules, libraries), rest)
                 .collect(Collectors.joining(File.pathSeparator));
     }
 }
