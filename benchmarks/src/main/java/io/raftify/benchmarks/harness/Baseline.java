@@ -51,7 +51,6 @@ public record Baseline(Path checkout) {
                 .sorted();
         Stream<String> rest = Stream.of(current.split(File.pathSeparator, -1))
                 .filter(entry -> !new File(entry).getName().matches("raftify-.*(?<!-tests\\.jar)"));
-        return Stream.concat(Stream.concat(modules, libraries), rest)
-                .collect(Collectors.joining(File.pathSeparator));
+        return Stream.concat(Stream.concat(modules, libraries), rest).collect(Collectors.joining(File.pathSeparator));
     }
 }
