@@ -24,6 +24,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -339,6 +340,33 @@ class UnmodifiableCollectionsTests {
                             .map(UnmodifiableCollectionsTests::answersOf)
                             .toList());
         });
+    }
+
+    /** The class of an exception is a part of an outcome and of a dead letter. */
+    @Test
+    void aBadIndexThrowsTheSameExceptionAfterARestore() {
+        List<List<String>> lists = new ArrayList<>();
+        for (int size = 0; size <= 3; size++) {
+            List<String> copies = Collections.nCopies(size, "a");
+            lists.addAll(List.of(List.copyOf(copies), copies.stream().toList(), new ArrayList<>(copies)));
+            lists.add(Arrays.asList(copies.toArray(String[]::new)));
+        }
+        List.copyOf(lists).forEach(list -> lists.add(Collections.unmodifiableList(list)));
+        run(LEVEL, member -> {
+            member.shelf().collections.addAll(lists);
+
+            member.restart();
+            member.restart();
+
+            assertThat(member.shelf().collections.stream().map(list -> outcomeOfABadIndex((List<String>) list)))
+                    .containsExactlyElementsOf(lists.stream()
+                            .map(UnmodifiableCollectionsTests::outcomeOfABadIndex)
+                            .toList());
+        });
+    }
+
+    private static String outcomeOfABadIndex(List<String> list) {
+        return outcomeOf(() -> assertThat(list.get(list.size())).isNotNull());
     }
 
     @Test

@@ -32,7 +32,9 @@ enum FactoryKind {
     MAP_OF(107, ContainerKind.NULL_REJECTING_MAP),
     EMPTY_MAP(108, ContainerKind.UNCHANGEABLE_MAP),
     SINGLETON_MAP(109, ContainerKind.UNCHANGEABLE_MAP),
-    COLLECTION_VIEW_OF_LIST(110, ContainerKind.UNCHANGEABLE_COLLECTION);
+    COLLECTION_VIEW_OF_LIST(110, ContainerKind.UNCHANGEABLE_COLLECTION),
+    /** It has the class of {@code List.of}, and accepts null. A bad index throws another exception than in a view of an {@code ArrayList}. */
+    STREAM_LIST(111, ContainerKind.UNCHANGEABLE_LIST);
 
     /** The views that may have a {@code List.of} behind them. */
     private static final Set<Class<?>> LIST_VIEWS = Set.of(
@@ -47,8 +49,8 @@ enum FactoryKind {
         for (FactoryKind kind : values()) {
             BY_NUMBER.put(kind.number, kind);
             // A factory chooses its class by the size.
-            BY_CLASS.put(kind.create(new Object[] {1, 2}).getClass(), kind);
-            BY_CLASS.put(kind.create(new Object[] {1, 2, 3, 4}).getClass(), kind);
+            BY_CLASS.putIfAbsent(kind.create(new Object[] {1, 2}).getClass(), kind);
+            BY_CLASS.putIfAbsent(kind.create(new Object[] {1, 2, 3, 4}).getClass(), kind);
         }
     }
 
@@ -63,21 +65,31 @@ enum FactoryKind {
     /** The factory whose result behaves like the container; null if there is none. */
     static @Nullable FactoryKind of(Object container) {
         if (LIST_VIEWS.contains(container.getClass())) {
-            return ViewKinds.rejectsNull((List<?>) container) && !ContainerKind.isChangeable(container)
-                    ? LIST_OF
-                    : null;
+            return ContainerKind.isChangeable(container) ? null : behind((List<?>) container);
         }
         FactoryKind kind = BY_CLASS.get(container.getClass());
         if (kind == COLLECTION_VIEW_OF_LIST) {
             return ViewKinds.rejectsNull((Collection<?>) container) ? kind : null;
         }
-        return kind == LIST_OF && isOfAStream((List<?>) container) ? null : kind;
+        return kind == LIST_OF && isOfAStream((List<?>) container) ? STREAM_LIST : kind;
     }
 
-    /**
-     * {@code Stream.toList} has the class of {@code List.of}, but behaves like a view. Only such a list is copied. This test is cheaper
-     * than the exception of {@link ViewKinds#rejectsNull}.
-     */
+    private static @Nullable FactoryKind behind(List<?> view) {
+        if (view.spliterator().getClass().getNestHost() == ArrayList.class) {
+            return null; // The usual case needs no exception.
+        }
+        if (ViewKinds.rejectsNull(view)) {
+            return LIST_OF;
+        }
+        try {
+            var unused = view.get(view.size());
+            return null;
+        } catch (IndexOutOfBoundsException expected) {
+            return expected instanceof ArrayIndexOutOfBoundsException ? STREAM_LIST : null;
+        }
+    }
+
+    /** {@code List.copyOf} copies only such a list. This test is cheaper than the exception of {@link ViewKinds#rejectsNull}. */
     @SuppressWarnings("ReferenceEquality")
     private static boolean isOfAStream(List<?> list) {
         for (Object element : list) {
@@ -124,7 +136,7 @@ enum FactoryKind {
             case EMPTY_LIST, EMPTY_SET, EMPTY_MAP -> contents.length == 0;
             case SINGLETON_LIST, SINGLETON_SET -> contents.length == 1;
             case SINGLETON_MAP -> contents.length == 2;
-            case COPIES -> true;
+            case COPIES, STREAM_LIST -> true;
         };
     }
 
@@ -142,6 +154,7 @@ enum FactoryKind {
         return switch (this) {
             case LIST_OF -> List.of(contents);
             case COLLECTION_VIEW_OF_LIST -> Collections.unmodifiableCollection(List.of(contents));
+            case STREAM_LIST -> Arrays.stream(contents).toList();
             case EMPTY_LIST -> Collections.emptyList();
             case SINGLETON_LIST -> Collections.singletonList(contents[0]);
             case COPIES -> Collections.nCopies(contents.length, contents.length == 0 ? null : contents[0]);
