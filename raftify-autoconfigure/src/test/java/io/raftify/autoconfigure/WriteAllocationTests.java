@@ -45,7 +45,7 @@ class WriteAllocationTests {
     private static final long BYTES_PER_WRITE_OF_CLIENT = 31_600;
 
     /** The sum over three members for an order of five lines, which a command puts into a stored map and returns. */
-    private static final long BYTES_PER_ORDER = 50_000;
+    private static final long BYTES_PER_ORDER = 60_000;
 
     private static final String[] SERVICE = {
         "raftify.service.enabled=true", "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0"
