@@ -26,6 +26,7 @@ import io.raftify.node.ProposalRejectedException;
 import io.raftify.transport.MemberTransport;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,9 @@ public final class MembershipChanges implements AutoCloseable {
 
     /** Members that this one is adding without an operator's request. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
+
+    /** The addresses of members that asked to join, and were incompatible then. One that stays connected does not ask again. */
+    private final Map<String, String> incompatibleJoiners = new ConcurrentHashMap<>();
 
     /** Waits for the leader; one change after another. */
     private final ExecutorService asking;
@@ -146,6 +150,9 @@ public final class MembershipChanges implements AutoCloseable {
             begin(filling, new Request(ClusterChange.add(nodeId, PeerAddress.parse(address)), true, 0), JOIN_PATIENCE)
                     .whenComplete((done, notDone) -> {
                         joining.remove(nodeId);
+                        if (notDone != null && peers.incompatibility(nodeId) != null) {
+                            incompatibleJoiners.put(nodeId, address);
+                        }
                         if (notDone != null && isJoinWarningDue()) {
                             log.warn(
                                     "{} asked {} to join the cluster, and did not: {}",
@@ -158,6 +165,18 @@ public final class MembershipChanges implements AutoCloseable {
             joining.remove(nodeId);
             log.warn("{} asked {} to join the cluster, and cannot: {}", nodeId, self, malformed.getMessage());
         }
+    }
+
+    /** Repeats the requests of members that have become compatible, as when a pause ends. To be called once a second. Does not block. */
+    public void repeatJoins() {
+        incompatibleJoiners.forEach((nodeId, address) -> {
+            if (!transport.connected(nodeId) || members.now().part(nodeId) != Part.NONE) {
+                incompatibleJoiners.remove(nodeId);
+            } else if (peers.incompatibility(nodeId) == null) {
+                incompatibleJoiners.remove(nodeId);
+                join(nodeId, address);
+            }
+        });
     }
 
     /**

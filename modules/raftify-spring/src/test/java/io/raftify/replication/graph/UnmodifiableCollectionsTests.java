@@ -349,6 +349,8 @@ class UnmodifiableCollectionsTests {
         for (int size = 0; size <= 3; size++) {
             List<String> copies = Collections.nCopies(size, "a");
             lists.addAll(List.of(List.copyOf(copies), copies.stream().toList(), new ArrayList<>(copies)));
+            lists.addAll(
+                    List.of(List.copyOf(copies).reversed(), List.copyOf(copies).subList(0, size)));
             lists.add(Arrays.asList(copies.toArray(String[]::new)));
         }
         List.copyOf(lists).forEach(list -> lists.add(Collections.unmodifiableList(list)));
@@ -469,6 +471,20 @@ class UnmodifiableCollectionsTests {
             assertThatThrownBy(shelf.tiers::pollFirstEntry).isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(shelf.names::removeFirst).isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(shelf.steps::removeFirst).isInstanceOf(UnsupportedOperationException.class);
+        });
+    }
+
+    @Test
+    void aPlainViewOfADescendingTreeGetsAWarning() {
+        run(LEVEL, member -> {
+            member.shelf()
+                    .maps
+                    .add(Collections.unmodifiableMap(new TreeMap<>(Map.of("a", "1", "b", "2")).descendingMap()));
+
+            member.restart();
+
+            assertThat(member.shelf().maps.getFirst().keySet()).containsExactly("b", "a");
+            assertThat(member.node().warnings().get("inexactValues")).contains("loses its comparator");
         });
     }
 

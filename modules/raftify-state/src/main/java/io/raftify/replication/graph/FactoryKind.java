@@ -34,7 +34,9 @@ enum FactoryKind {
     SINGLETON_MAP(109, ContainerKind.UNCHANGEABLE_MAP),
     COLLECTION_VIEW_OF_LIST(110, ContainerKind.UNCHANGEABLE_COLLECTION),
     /** It has the class of {@code List.of}, and accepts null. A bad index throws another exception than in a view of an {@code ArrayList}. */
-    STREAM_LIST(111, ContainerKind.UNCHANGEABLE_LIST);
+    STREAM_LIST(111, ContainerKind.UNCHANGEABLE_LIST),
+    /** A part of a {@code List.of}, or its reverse. A bad index throws another exception than in that list. */
+    VIEW_OF_LIST_OF(112, ContainerKind.UNCHANGEABLE_LIST);
 
     /** The views that may have a {@code List.of} behind them. */
     private static final Set<Class<?>> LIST_VIEWS = Set.of(
@@ -78,14 +80,19 @@ enum FactoryKind {
         if (view.spliterator().getClass().getNestHost() == ArrayList.class) {
             return null; // The usual case needs no exception.
         }
+        boolean ofAnArray = failsLikeAnArray(view);
         if (ViewKinds.rejectsNull(view)) {
-            return LIST_OF;
+            return ofAnArray ? LIST_OF : VIEW_OF_LIST_OF;
         }
+        return ofAnArray ? STREAM_LIST : null;
+    }
+
+    private static boolean failsLikeAnArray(List<?> list) {
         try {
-            var unused = view.get(view.size());
-            return null;
+            var unused = list.get(list.size());
+            return false;
         } catch (IndexOutOfBoundsException expected) {
-            return expected instanceof ArrayIndexOutOfBoundsException ? STREAM_LIST : null;
+            return expected instanceof ArrayIndexOutOfBoundsException;
         }
     }
 
@@ -131,7 +138,7 @@ enum FactoryKind {
      */
     boolean accepts(@Nullable Object[] contents) {
         return switch (this) {
-            case LIST_OF, SET_OF, MAP_OF, COLLECTION_VIEW_OF_LIST ->
+            case LIST_OF, VIEW_OF_LIST_OF, SET_OF, MAP_OF, COLLECTION_VIEW_OF_LIST ->
                 Arrays.stream(contents).allMatch(Objects::nonNull);
             case EMPTY_LIST, EMPTY_SET, EMPTY_MAP -> contents.length == 0;
             case SINGLETON_LIST, SINGLETON_SET -> contents.length == 1;
@@ -154,6 +161,7 @@ enum FactoryKind {
         return switch (this) {
             case LIST_OF -> List.of(contents);
             case COLLECTION_VIEW_OF_LIST -> Collections.unmodifiableCollection(List.of(contents));
+            case VIEW_OF_LIST_OF -> List.of(contents).subList(0, contents.length);
             case STREAM_LIST -> Arrays.stream(contents).toList();
             case EMPTY_LIST -> Collections.emptyList();
             case SINGLETON_LIST -> Collections.singletonList(contents[0]);

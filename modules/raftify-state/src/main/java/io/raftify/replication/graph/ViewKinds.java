@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,9 @@ final class ViewKinds {
                     "an unmodifiable view of a " + original.getName() + " cannot be created again; use a HashMap");
         }
         if (!spliterator.hasCharacteristics(Spliterator.SORTED)) {
+            if (original == TreeMap.class && keys instanceof Set<?>) {
+                shape.orders().reportLost(); // A descending view hides its comparator.
+            }
             return keys instanceof Set<?> && rejectsNull(keys) ? numberOfNullRejecting(container) : 0;
         }
         if (shape.part(0).shape().isValue() || ascend(keys, spliterator.getComparator())) {
