@@ -39,17 +39,19 @@ final class GraphDigest {
     /** Gets the output of the generator. Containers share that generator, because a nested one would allocate 20 KB of buffers. */
     private ElementHashes hashes = new ElementHashes();
 
-    private GraphDigest(Shapes shapes, Capture capture) {
+    private long hashedBytes;
+
+    GraphDigest(Shapes shapes, Capture capture) {
         this.shapes = shapes;
         this.capture = capture;
     }
 
-    /** Of the first root and all that it refers to: 128 bits. */
-    public static byte[] of(Shapes shapes, Capture capture) {
-        return new GraphDigest(shapes, capture).digest();
+    long hashedBytes() {
+        return hashedBytes;
     }
 
-    private byte[] digest() {
+    /** Of the first root and all that it refers to: 128 bits. */
+    byte[] digest() {
         try (JsonGenerator out = shapes.format().mapper().createGenerator(new Output())) {
             place(capture.shape(0), capture.root(0), 1, out);
             end(out);
@@ -176,11 +178,13 @@ final class GraphDigest {
 
         @Override
         public void write(int b) {
+            hashedBytes++;
             hashes.write(b);
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) {
+            hashedBytes += length;
             hashes.write(bytes, offset, length);
         }
     }

@@ -99,6 +99,7 @@ public final class StateGraphs {
     public final class Captured {
 
         private final Capture capture;
+        private long hashedBytes;
 
         private Captured(boolean forDigest) {
             this.capture = new Capture(shapes.containers(), forDigest);
@@ -130,7 +131,15 @@ public final class StateGraphs {
 
         /** Hashes the first root and all that it refers to. */
         public byte[] digest() {
-            return GraphDigest.of(shapes, capture);
+            GraphDigest graph = new GraphDigest(shapes, capture);
+            byte[] digest = graph.digest();
+            hashedBytes = graph.hashedBytes();
+            return digest;
+        }
+
+        /** The number of bytes that {@link #digest} has hashed. Unlike {@link #size()}, it includes the length of each text and array. */
+        public long hashedBytes() {
+            return hashedBytes;
         }
 
         /**

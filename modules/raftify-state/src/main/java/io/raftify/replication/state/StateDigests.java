@@ -38,6 +38,8 @@ public final class StateDigests {
     private final ApplicationState state;
     private final AtomicLong captureNanos = new AtomicLong();
 
+    private volatile long hashedBytes;
+
     /** What was reported. */
     private final Set<Object> unhashed = ConcurrentHashMap.newKeySet();
 
@@ -68,7 +70,7 @@ public final class StateDigests {
     public Captured capture() {
         long start = System.nanoTime();
         Map<String, Supplier<byte[]>> parts = new LinkedHashMap<>();
-        long size = 0;
+        List<StateGraphs.Captured> graphs = new ArrayList<>();
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
                 String name = bean.name() + "." + field.name();
@@ -80,7 +82,7 @@ public final class StateDigests {
                 }
                 try {
                     StateGraphs.Captured captured = field.captureForDigest();
-                    size += captured.size();
+                    graphs.add(captured);
                     parts.put(name, captured::digest);
                 } catch (UnwritableStateException unwritable) {
                     parts.put(name, () -> {
@@ -94,7 +96,18 @@ public final class StateDigests {
             }
         }
         captureNanos.addAndGet(System.nanoTime() - start);
-        return new Captured(size, () -> hashed(parts));
+        long size = graphs.stream().mapToLong(StateGraphs.Captured::size).sum();
+        return new Captured(size, () -> {
+            Map<String, byte[]> digests = hashed(parts);
+            hashedBytes =
+                    graphs.stream().mapToLong(StateGraphs.Captured::hashedBytes).sum();
+            return digests;
+        });
+    }
+
+    /** The number of bytes of heap state that the latest digests have hashed. Callable from any thread. */
+    public long hashedBytes() {
+        return hashedBytes;
     }
 
     /** The total time of all captures. Callable from any thread. */
