@@ -103,7 +103,9 @@ public @interface Deterministic {
          * a {@code WeakHashMap} or an {@code IdentityHashMap} in the state.
          */
         IDENTITY,
-        /** A command depends on the iteration order of a collection. */
+        /**
+         * A command depends on the iteration order of a collection, or adds to an {@code ArrayDeque} of the state within a loop over it.
+         */
         ORDER,
         /** The replicated state is read outside a command or query. */
         LOCAL_READ,

@@ -72,7 +72,7 @@ final class Callbacks {
     }
 
     /** A lambda stays in its statement if the JDK takes it, and does not store it. */
-    private static boolean escapes(Call lambda) {
+    static boolean escapes(Call lambda) {
         return lambda.code()
                 .calls()
                 .filter(user -> user.owner().startsWith("java/"))

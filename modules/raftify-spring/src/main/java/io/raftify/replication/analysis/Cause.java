@@ -110,6 +110,11 @@ enum Cause {
             "depends on the order of a hash table",
             "members can have the same elements in another order.",
             "Use a LinkedHashMap, TreeMap, LinkedHashSet or TreeSet, or sort first."),
+    DEQUE_LOOP(
+            Kind.ORDER,
+            "changes an ArrayDeque within a loop over it",
+            "whether the loop throws depends on the deque's array, which a restart changes, so it can fail on some members only.",
+            "Loop over a copy, such as List.copyOf(deque). To visit the added elements too, call poll() until the deque is empty."),
     ARITHMETIC(
             Kind.ARITHMETIC,
             "calls a function whose result depends on the processor",

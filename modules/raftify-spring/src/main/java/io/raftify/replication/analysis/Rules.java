@@ -42,6 +42,7 @@ final class Rules {
         HarmlessWrites harmless = new HarmlessWrites(commands, queries);
         commands.sites().forEach(site -> writes.checkInCommand(site, texts, harmless));
         commands.calls().forEach(new SinkRule(commands, inCommands)::check);
+        commands.calls().forEach(new DequeLoopRule(commands, inCommands)::check);
         return List.copyOf(found);
     }
 
