@@ -257,13 +257,16 @@ final class SavedState {
         return lastLayout;
     }
 
-    /** An earlier command may have left the facade of a nested collection in an object that it created. */
+    /**
+     * An earlier command may have left the facade of a nested collection in an object that it created. A restored member has the collection
+     * itself there, and both must save it alike.
+     */
     private @Nullable Object admitFacade(Facade facade, boolean replaceable) {
         Guard guard = facade.raftifyWatcher().guard;
         if (guard.permanent && !deep) {
             return facade;
         }
-        Object handed = admit(guard.target, true);
+        Object handed = admit(guard.target, replaceable);
         return replaceable && facade == guard.facade && !guard.permanent ? handed : facade;
     }
 

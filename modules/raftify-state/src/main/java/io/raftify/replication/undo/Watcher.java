@@ -1,7 +1,6 @@
 package io.raftify.replication.undo;
 
 import io.raftify.replication.encoding.containers.Tracked;
-import java.util.AbstractMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +31,7 @@ abstract class Watcher {
 
     /** Takes an unmodifiable entry, which the map may have lost. */
     final Map.@Nullable Entry<?, ?> handOutEntry(Map.@Nullable Entry<@Nullable Object, @Nullable Object> entry) {
-        if (entry == null) {
-            return null;
-        }
-        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(
-                handOut(entry.getKey()), handOut(entry.getValue())) {
-            @Override
-            public @Nullable Object setValue(@Nullable Object value) {
-                // The JDK's entries refuse that with different messages.
-                return entry.setValue(value);
-            }
-        };
+        return entry == null ? null : new HandedEntry(this, entry);
     }
 
     /** Precedes each moment at which the collection gets a value of the command. Returns what it stores. */
