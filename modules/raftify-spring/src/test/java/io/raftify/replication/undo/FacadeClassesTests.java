@@ -2,10 +2,14 @@ package io.raftify.replication.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftify.annotation.ReplicatedCommand;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.containers.Tracked;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.TypeFactory;
 
 /** The classes of the facades and of their views, on the running JDK. */
 @NullMarked
@@ -55,9 +62,7 @@ class FacadeClassesTests {
     void aFacadeOverridesEachPublicMethod() {
         assertThat(guarded.unwrapped()).allMatch(Tracked.class::isInstance);
 
-        List<Method> inherited = guarded.unwrapped().stream()
-                .flatMap(facade -> Stream.concat(Stream.of(facade), viewsOf(facade).values().stream()))
-                .filter(Tracked.class::isInstance)
+        List<Method> inherited = facades()
                 .flatMap(facade -> Stream.of(facade.getClass().getMethods()))
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && !Modifier.isFinal(method.getModifiers()))
                 .filter(method -> method.getDeclaringClass().getName().startsWith("java."))
@@ -81,6 +86,54 @@ class FacadeClassesTests {
         }
 
         assertThat(misfits).isEmpty();
+    }
+
+    /** Jackson finds the type of the elements through the class of their collection. */
+    @Test
+    void jacksonWritesTheSubtypesOfElements() {
+        TypeFactory types = JsonMapper.shared().getTypeFactory();
+        JavaType collection = types.constructCollectionType(Collection.class, Payment.class);
+        JavaType map = types.constructMapType(Map.class, String.class, Payment.class);
+
+        assertThat(facades()).isNotEmpty().allSatisfy(facade -> {
+            JavaType declared = facade instanceof Map ? map : collection;
+            JavaType actual = types.constructSpecializedType(declared, facade.getClass());
+            assertThat(actual.getContentType()).isEqualTo(declared.getContentType());
+            assertThat(actual.getKeyType()).isEqualTo(declared.getKeyType());
+        });
+    }
+
+    @Test
+    void commandWritesTheJsonOfPlainJava() {
+        String expected = new Till().pay("monday");
+        assertThat(expected).contains("Card");
+
+        Member.run(Till.class, member -> assertThat(member.bean().pay("monday")).isEqualTo(expected));
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Payment {}
+
+    record Card(int cents) implements Payment {}
+
+    record Export(Map<String, List<Payment>> byDay) {}
+
+    static class Till {
+
+        @ReplicatedState
+        private final Map<String, List<Payment>> byDay = new TreeMap<>();
+
+        @ReplicatedCommand("till.pay")
+        public String pay(String day) {
+            byDay.computeIfAbsent(day, _ -> new ArrayList<>()).add(new Card(1));
+            return JsonMapper.shared().writeValueAsString(new Export(byDay));
+        }
+    }
+
+    private Stream<Object> facades() {
+        return guarded.unwrapped().stream()
+                .flatMap(facade -> Stream.concat(Stream.of(facade), viewsOf(facade).values().stream()))
+                .filter(Tracked.class::isInstance);
     }
 
     private static Stream<Class<?>> castsOf(Object view) {
