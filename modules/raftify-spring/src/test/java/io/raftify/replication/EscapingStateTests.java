@@ -184,4 +184,32 @@ class EscapingStateTests {
         assertRefused(tally("tally.history.add(name);"), "Tally.history");
         assertStarts(tally(""));
     }
+
+    private ApplicationContextRunner ring(String result) throws IOException {
+        return shop("""
+                static class Ring extends AbstractQueue<String> {
+                    final String[] slots = new String[2]; int head; int tail; int count; long dropped; String lastDropped = "";
+                    public int size() { return count; }
+                    public Iterator<String> iterator() {
+                        return new Iterator<>() { int at; public boolean hasNext() { return at < count; } public String next() { return slots[(head + at++) %% 2]; } };
+                    }
+                    public String peek() { return count == 0 ? null : slots[head %% 2]; }
+                    public String poll() { if (count == 0) return null; count--; return slots[head++ %% 2]; }
+                    public boolean offer(String name) {
+                        if (count == 2) { lastDropped = poll(); dropped++; }
+                        slots[tail++ %% 2] = name; count++; return true;
+                    }
+                    String lastDropped() { return lastDropped; }
+                }
+                @ReplicatedState final Ring ring = new Ring();
+                @ReplicatedCommand("visit") public String visit(String name) { ring.offer(name); return "" + %s; }
+                """.formatted(result));
+    }
+
+    @Test
+    void anOwnCollectionMayOfferOnlyItsElements() throws IOException {
+        assertRefused(ring("ring.dropped"), "Ring.dropped", "only the elements");
+        assertRefused(ring("ring.lastDropped()"), "Ring.lastDropped");
+        assertStarts(ring("ring.size() + ring.peek()"));
+    }
 }

@@ -58,7 +58,7 @@ final class Rules {
         queries.sites().forEach(new ValueIdentityRule(queries, new StateWrites(queries), inQueries)::check);
         commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
-        commands.sites().forEach(new SubclassFieldRule(commands, inCommands)::check);
+        commands.sites().forEach(new SubclassFieldRule(commands, queries, inCommands)::check);
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));

@@ -40,8 +40,9 @@ public final class Footprint {
 
     private static final TypeFold<Step> STEPS = TypeFold.cached(Footprint::stepOf);
 
+    /** The views of {@code reversed()} are the only ones that are top-level classes. */
     private static final Pattern PLAIN = Pattern.compile(
-            "java\\.util\\.((concurrent\\.(atomic\\.)?)?\\w+|ImmutableCollections\\$(List|Set|Map)\\w+)");
+            "java\\.util\\.(?!ReverseOrder)((concurrent\\.(atomic\\.)?)?\\w+|ImmutableCollections\\$(List|Set|Map)\\w+)");
 
     /** Types whose methods are assumed not to change replicated state. */
     private static final Pattern INERT = Pattern.compile(String.join(

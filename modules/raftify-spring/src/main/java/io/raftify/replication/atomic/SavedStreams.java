@@ -5,6 +5,7 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.hash.HashedOutput;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.state.StreamedPart;
+import io.raftify.replication.support.SpilledBytes;
 import io.raftify.replication.undo.Failures;
 import java.io.IOException;
 import java.io.OutputStream;

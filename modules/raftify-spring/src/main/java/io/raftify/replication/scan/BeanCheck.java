@@ -15,10 +15,12 @@ import io.raftify.replication.support.Declarations;
 import io.raftify.replication.support.Proxies;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -32,6 +34,7 @@ final class BeanCheck {
     private final BeanScan scan;
     private final ApplicationState state;
     private final SignatureCheck signatures;
+    private final Supplier<Path> scratchDirectory;
     private final StringValueResolver placeholders;
 
     /** @param placeholders resolves what annotations leave to the environment */
@@ -40,11 +43,13 @@ final class BeanCheck {
             BeanScan scan,
             Codecs codecs,
             ApplicationState state,
+            Supplier<Path> scratchDirectory,
             StringValueResolver placeholders,
             RollbackPolicy rollback) {
         this.bean = bean;
         this.scan = scan;
         this.state = state;
+        this.scratchDirectory = scratchDirectory;
         this.placeholders = placeholders;
         this.signatures = new SignatureCheck(bean, codecs, placeholders, rollback);
     }
@@ -142,7 +147,7 @@ final class BeanCheck {
                     bean.type(),
                     target,
                     scan.state(),
-                    target instanceof StreamedState streamed ? new StreamedBean(streamed) : null);
+                    target instanceof StreamedState streamed ? new StreamedBean(streamed, scratchDirectory) : null);
         } catch (UnfitStateException unfit) {
             Stream.concat(Stream.of(unfit), Stream.of(unfit.getSuppressed()).map(UnfitStateException.class::cast))
                     .forEach(each -> refusals.add(bean.refused(null, each.problem(), each.remedy())));

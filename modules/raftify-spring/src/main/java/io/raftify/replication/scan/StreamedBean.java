@@ -5,10 +5,27 @@ import io.raftify.replication.StreamedState;
 import io.raftify.replication.state.StreamedPart;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link StreamedState} of the application, as the room of state sees it. */
-record StreamedBean(StreamedState bean) implements StreamedPart {
+final class StreamedBean implements StreamedPart {
+
+    private final StreamedState bean;
+    private final Supplier<Path> directory;
+
+    /** Weak, because an image may be dropped without being written. */
+    private final Set<PendingSnapshot> pending = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** @param directory can hold a temporary file */
+    StreamedBean(StreamedState bean, Supplier<Path> directory) {
+        this.bean = bean;
+        this.directory = directory;
+    }
 
     @Override
     public StateSnapshot snapshot() {
@@ -16,7 +33,16 @@ record StreamedBean(StreamedState bean) implements StreamedPart {
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    public synchronized StateSnapshot snapshotForImage() {
+        PendingSnapshot snapshot = new PendingSnapshot(bean.snapshot());
+        pending.add(snapshot);
+        return snapshot;
+    }
+
+    @Override
+    public synchronized void restore(InputStream in) throws IOException {
+        pending.forEach(snapshot -> snapshot.detach(directory.get()));
+        pending.clear();
         bean.restore(in);
     }
 

@@ -2,12 +2,19 @@ package io.raftify.replication.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.member.common.FormatLevel;
 import io.raftify.replication.outcome.BusinessExceptions;
 import io.raftify.replication.wire.CommandOutcome;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -61,6 +68,46 @@ class MemberRulesTests {
             }
             return balances[0];
         }
+    }
+
+    static class Reversals {
+        @ReplicatedState
+        private final Deque<String> deque = new ArrayDeque<>(List.of("a", "b"));
+
+        @ReplicatedState
+        private final List<String> list = new ArrayList<>(List.of("a", "b"));
+
+        @ReplicatedState
+        private final Deque<String> concurrentDeque = new ConcurrentLinkedDeque<>(List.of("a", "b"));
+
+        private final Deque<String> ofDeque = deque.reversed();
+        private final List<String> ofList = list.reversed();
+        private final Deque<String> ofConcurrentDeque = concurrentDeque.reversed();
+
+        @ReplicatedCommand("dropFromDeques")
+        public void dropFromDeques() {
+            ofDeque.removeFirst();
+            ofConcurrentDeque.removeFirst();
+            throw new IllegalStateException("refused");
+        }
+
+        @ReplicatedCommand("dropFromList")
+        public void dropFromList() {
+            ofList.removeFirst();
+            throw new IllegalStateException("refused");
+        }
+    }
+
+    @Test
+    void aWriteThroughAReversedViewOfTheConstructorIsRolledBack() {
+        Member.run(Reversals.class, member -> {
+            Map<String, String> before = member.digests();
+
+            assertThatIllegalStateException().isThrownBy(member.bean()::dropFromDeques);
+            assertThatIllegalStateException().isThrownBy(member.bean()::dropFromList);
+
+            assertThat(member.digests()).isEqualTo(before);
+        });
     }
 
     @Test

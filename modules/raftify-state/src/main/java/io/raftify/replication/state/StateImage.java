@@ -89,7 +89,7 @@ public final class StateImage {
         for (BeanState bean : state.beans()) {
             StreamedPart streamed = bean.streamed();
             if (streamed != null) {
-                StateSnapshot snapshot = streamed.snapshot();
+                StateSnapshot snapshot = streamed.snapshotForImage();
                 sections.add(new Section(
                         new Entry(SectionType.STREAM, bean.storedName(), ""),
                         state.sizes().measuring(streamed, snapshot::writeTo)));

@@ -11,6 +11,11 @@ public interface StreamedPart {
     /** Fixes it as it is now, while no command runs; what is returned writes it later. */
     StateSnapshot snapshot();
 
+    /** As {@link #snapshot}, but the result also stays valid through a {@link #restore}. */
+    default StateSnapshot snapshotForImage() {
+        return snapshot();
+    }
+
     /**
      * Replaces the whole of it.
      *

@@ -1,5 +1,6 @@
 package io.raftify.replication.undo;
 
+import io.raftify.replication.encoding.containers.ContainerKind;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.encoding.containers.Tracked;
 import io.raftify.replication.types.ClassModel;
@@ -25,6 +26,8 @@ final class SameValues {
     static boolean areSame(@Nullable Object one, @Nullable Object other) {
         if (one == null || other == null || Tracked.target(one) == Tracked.target(other)) {
             return Tracked.targetOrNull(one) == Tracked.targetOrNull(other);
+        } else if (areUnmodifiableAlike(one, other)) {
+            return holds(other, Contents.of(one)) || holds(one, Contents.of(other));
         } else if (one.getClass() != other.getClass() || one instanceof Enum) {
             return false;
         }
@@ -33,14 +36,26 @@ final class SameValues {
             return Opaque.isSameForm(Opaque.storedFormOf(one), Opaque.storedFormOf(other), Opaque.storedFormOf(other));
         } else if (one instanceof Optional<?> optional) {
             return areSame(optional.orElse(null), ((Optional<?>) other).orElse(null));
-        } else if (layout.isReadOnly()) {
-            return holds(other, Contents.of(one));
         } else if (layout.form == Form.LEAF && ClassModel.isJdk(layout.type)) {
             return one.equals(other);
         }
         return (layout.form == Form.RECORD || Layout.isFrozen(one))
                 && ClassModel.of(layout.type).stateFields().stream()
                         .allMatch(field -> areSame(Layout.read(field, one), Layout.read(field, other)));
+    }
+
+    /** A snapshot may restore an unmodifiable collection as another class, which may have an order where the original had none. */
+    private static boolean areUnmodifiableAlike(Object one, Object other) {
+        return isUnmodifiable(one)
+                && isUnmodifiable(other)
+                && ContainerKind.apartFromComparator(one) == ContainerKind.apartFromComparator(other);
+    }
+
+    private static boolean isUnmodifiable(Object value) {
+        return Layout.isContainer(value.getClass())
+                && Layout.of(value.getClass()).form == Form.CONTAINER
+                && !ContainerKind.isChangeable(value)
+                && ContainerKind.apartFromComparator(value) != ContainerKind.FIXED_SIZE_LIST;
     }
 
     /** Whether a container has these parts, as {@link SavedContainer#parts} lists them. */

@@ -1,4 +1,4 @@
-package io.raftify.replication.atomic;
+package io.raftify.replication.support;
 
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -18,9 +18,11 @@ import org.springframework.util.FastByteArrayOutputStream;
 /**
  * Holds the bytes of a streamed state for one rollback. A large state goes to a file, because the heap must also hold the state that is
  * restored from it. Not thread-safe.
+ *
+ * @since 0.1.0
  */
 @NullMarked
-final class SpilledBytes extends OutputStream {
+public final class SpilledBytes extends OutputStream {
 
     private static final int MAX_IN_HEAP = 1 << 20;
 
@@ -29,7 +31,7 @@ final class SpilledBytes extends OutputStream {
     private @Nullable SeekableByteChannel file;
     private @Nullable IOException failure;
 
-    SpilledBytes(Path directory) {
+    public SpilledBytes(Path directory) {
         this.directory = directory;
     }
 
@@ -73,7 +75,7 @@ final class SpilledBytes extends OutputStream {
     }
 
     /** Returns all bytes. Nothing may be written afterwards. */
-    InputStream read() throws IOException {
+    public InputStream read() throws IOException {
         if (file == null) {
             return recent.getInputStream();
         }
@@ -95,7 +97,7 @@ final class SpilledBytes extends OutputStream {
      *
      * @throws UncheckedIOException if the file has failed, even if the bean has caught that failure. Other members do not share it
      */
-    void release() {
+    public void release() {
         try {
             if (file != null) {
                 file.close();
