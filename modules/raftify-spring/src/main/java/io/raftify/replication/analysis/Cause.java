@@ -136,6 +136,11 @@ enum Cause {
             "reaches an object of the state through a field that is not replicated",
             "a member that loads a snapshot gets a new object, and that field keeps the old one.",
             "Get the object from its replicated field in each call, and pass it as an argument."),
+    SHARED_ENTITY(
+            Kind.UNREPLICATED,
+            "stores an object that a field outside the state keeps",
+            "commands change objects of that class. A rollback can miss such a change, and a restart separates the field from the state.",
+            "Store a new object, for example from a factory method, or make the class immutable."),
     SUBCLASS_FIELD(
             Kind.UNREPLICATED,
             "changes a field of a subclass of a collection",

@@ -59,6 +59,7 @@ final class Rules {
         commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
         commands.sites().forEach(new SubclassFieldRule(commands, queries, inCommands)::check);
+        new SharedEntityRule(commands, new StateWrites(commands), inCommands).check();
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));

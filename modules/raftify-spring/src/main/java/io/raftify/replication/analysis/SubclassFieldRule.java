@@ -21,7 +21,7 @@ record SubclassFieldRule(Reach commands, Reach queries, Findings findings) {
 
     void check(Site site) {
         Field field = commands.field(site);
-        if (field != null && isOfStoredCollection(field) && changes(site, field)) {
+        if (field != null && isOfStoredCollection(field) && WriteRule.changes(site, field)) {
             findings.add(Cause.SUBCLASS_FIELD, site, WriteRule.nameOf(field));
         }
     }
@@ -65,11 +65,5 @@ record SubclassFieldRule(Reach commands, Reach queries, Findings findings) {
 
     private static Stream<Class<?>> typesOfJdk(Class<?> type) {
         return Classes.withSupertypes(type).filter(level -> level.getName().startsWith("java.util."));
-    }
-
-    private static boolean changes(Site site, Field field) {
-        return site.isAssignment()
-                ? !WriteRule.isNoChange(site, field)
-                : site.callsOnResult().anyMatch(WriteRule::changesFirstArgument);
     }
 }
