@@ -185,31 +185,36 @@ class EscapingStateTests {
         assertStarts(tally(""));
     }
 
-    private ApplicationContextRunner ring(String result) throws IOException {
+    private ApplicationContextRunner feed(String declaration) throws IOException {
         return shop("""
-                static class Ring extends AbstractQueue<String> {
-                    final String[] slots = new String[2]; int head; int tail; int count; long dropped; String lastDropped = "";
-                    public int size() { return count; }
-                    public Iterator<String> iterator() {
-                        return new Iterator<>() { int at; public boolean hasNext() { return at < count; } public String next() { return slots[(head + at++) %% 2]; } };
-                    }
-                    public String peek() { return count == 0 ? null : slots[head %% 2]; }
-                    public String poll() { if (count == 0) return null; count--; return slots[head++ %% 2]; }
-                    public boolean offer(String name) {
-                        if (count == 2) { lastDropped = poll(); dropped++; }
-                        slots[tail++ %% 2] = name; count++; return true;
-                    }
-                    String lastDropped() { return lastDropped; }
+                %s {
+                    private final List<String> posts = new ArrayList<>();
+                    public boolean add(String post) { posts.addFirst(post); return true; }
+                    public String get(int index) { return posts.get(index); }
+                    public String remove(int index) { return posts.remove(index); }
+                    public int size() { return posts.size(); }
                 }
-                @ReplicatedState final Ring ring = new Ring();
-                @ReplicatedCommand("visit") public String visit(String name) { ring.offer(name); return "" + %s; }
-                """.formatted(result));
+                @ReplicatedState Feed feed = new Feed();
+                @ReplicatedCommand("post") public void post(String text) { feed.add(text); }
+                """.formatted(declaration));
+    }
+
+    /** A refill through {@code add} would reverse this list. */
+    @Test
+    void anOwnCollectionClassMustBecomeAnOrdinaryClassOrBeMarked() throws IOException {
+        assertRefused(feed("static class Feed extends AbstractList<String>"), "Feed.posts", "only the elements");
+        assertStarts(feed("static class Feed"));
+        assertStarts(feed("@Deterministic(\"reviewed\") static class Feed extends AbstractList<String>"));
     }
 
     @Test
-    void anOwnCollectionMayOfferOnlyItsElements() throws IOException {
-        assertRefused(ring("ring.dropped"), "Ring.dropped", "only the elements");
-        assertRefused(ring("ring.lastDropped()"), "Ring.lastDropped");
-        assertStarts(ring("ring.size() + ring.peek()"));
+    void onlyAFieldOfABeanMayBeginWithAStoredMap() throws IOException {
+        String tenants = """
+                @ReplicatedState final io.raftify.replication.StoredMap<String, Long> totals = io.raftify.replication.StoredMap.create();
+                @ReplicatedState final Map<String, Map<String, Long>> tenants = new TreeMap<>();
+                @ReplicatedCommand("open") public void open(String id) { totals.put(id, 0L); tenants.computeIfAbsent(id, none -> %s); }
+                """;
+        assertRefused(shop(tenants.formatted("io.raftify.replication.StoredMap.create()")), "creates a StoredMap");
+        assertStarts(shop(tenants.formatted("new TreeMap<>()")));
     }
 }

@@ -63,6 +63,7 @@ class SharedEntityTests {
                 "touched = new ArrayList<>(SYSTEM);",
                 "for (Account each : SYSTEM) accounts.put(each.id, each);",
                 "transfers.add(new Transfer(FEES));",
+                "accounts.computeIfAbsent(\"new\", id -> suspense).balance = new Money();",
                 "current = FEES;"
             })
     void sharedEntityIsRefused(String code) throws IOException {

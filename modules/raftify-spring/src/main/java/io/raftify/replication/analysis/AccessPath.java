@@ -34,7 +34,7 @@ record AccessPath(Site root, List<Field> fields) {
     }
 
     /** The field of its receiver that the instruction reads, directly or through a getter. */
-    static Optional<Field> fieldReadBy(Reach reach, Site site) {
+    private static Optional<Field> fieldReadBy(Reach reach, Site site) {
         if (site instanceof Call call && !call.isLater() && reach.targets(call).size() == 1) {
             Code getter = reach.targets(call).getFirst();
             List<Site> results = getter.results().flatMap(reach::sources).toList();

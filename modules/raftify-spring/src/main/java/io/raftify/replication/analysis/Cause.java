@@ -144,8 +144,13 @@ enum Cause {
     SUBCLASS_FIELD(
             Kind.UNREPLICATED,
             "changes a field of a subclass of a collection",
-            "a snapshot holds only the elements of that collection, so a restart loses the change.",
-            "Use a class that has the collection and that field as two fields, instead of extending the collection."),
+            "a snapshot holds only the elements of that collection, so a restart or a rollback can give the field another value.",
+            "Use an ordinary class that has the elements and that field as its fields, instead of extending a collection."),
+    NEW_STORED_MAP(
+            Kind.UNREPLICATED,
+            "creates a StoredMap",
+            "only the map with which a bean's replicated field begins is stored and rolled back.",
+            "Use a TreeMap, or one StoredMap whose key is a record of both keys."),
     STATE_OF_HELPER(
             Kind.UNREPLICATED,
             "uses a @ReplicatedState field of an object that is no replicated bean",

@@ -58,7 +58,8 @@ final class Rules {
         queries.sites().forEach(new ValueIdentityRule(queries, new StateWrites(queries), inQueries)::check);
         commands.sites().forEach(new MisplacedMarks(commands, inCommands)::check);
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
-        commands.sites().forEach(new SubclassFieldRule(commands, queries, inCommands)::check);
+        commands.sites().forEach(new SubclassFieldRule(commands, inCommands)::check);
+        commands.calls().forEach(new StoredMapRule(inCommands)::check);
         new SharedEntityRule(commands, new StateWrites(commands), inCommands).check();
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
