@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** The start refuses a command that stores the object of an unreplicated field, if commands change such objects. */
+/** The start refuses a command that stores the object of an unreplicated field, where commands change it. */
 @NullMarked
 @Tag("extended")
 class SharedEntityTests {
@@ -31,26 +31,42 @@ class SharedEntityTests {
                     long cents;
                     Money plus(long more) { Money sum = new Money(); sum.cents = cents + more; return sum; }
                 }
-                public static class Account {
-                    String id; Money balance = Money.ZERO;
-                    Account(String id) { this.id = id; }
-                    Account(Account template) { this.id = template.id; this.balance = template.balance; }
-                    public boolean equals(Object other) { return other instanceof Account account && account.id.equals(id); }
+                public abstract static class Entity {
+                    String id; int version;
+                    void touch() { version++; }
+                    public boolean equals(Object other) { return other instanceof Entity entity && entity.id.equals(id); }
                     public int hashCode() { return id.hashCode(); }
                 }
+                public static class Customer extends Entity {
+                    static final Customer GUEST = new Customer();
+                }
+                public static class Account extends Entity {
+                    Money balance = Money.ZERO; Customer owner; List<String> tags = new ArrayList<>();
+                    Account(String id) { this.id = id; }
+                    Account(Account template) { id = template.id; balance = template.balance; tags = new ArrayList<>(template.tags); }
+                    List<String> getTags() { return tags; }
+                }
                 public record Transfer(Account to) {}
+                public static class Settings { final Account template = new Account("template"); Account getTemplate() { return template; } }
                 public static class Bank {
                     static final Account FEES = new Account("fees");
                     static final List<Account> SYSTEM = List.of(new Account("tax"));
+                    static final List<String> NO_TAGS = List.of();
+                    static final int[] START = {1, 2};
                     final Account suspense = new Account("suspense");
+                    @Autowired Settings settings;
                     @ReplicatedState final Map<String, Account> accounts = new TreeMap<>();
+                    @ReplicatedState final Map<String, List<String>> notes = new TreeMap<>();
                     @ReplicatedState final List<Transfer> transfers = new ArrayList<>();
                     @ReplicatedState List<Account> touched = new ArrayList<>();
                     @ReplicatedState Account current;
-                    @ReplicatedCommand("credit") public void credit(String id) { Account account = accounts.get(id); account.balance = account.balance.plus(1); }
+                    @ReplicatedState int[] board = {};
+                    @ReplicatedCommand("credit") public void credit(String id) {
+                        Account account = accounts.get(id); account.balance = account.balance.plus(1); account.touch();
+                    }
                     @ReplicatedCommand("prepare") public void prepare() { %s }
                 }
-                """.formatted(code)).context("Bank");
+                """.formatted(code)).context("Settings", "Bank");
     }
 
     @ParameterizedTest
@@ -58,16 +74,19 @@ class SharedEntityTests {
             strings = {
                 "accounts.putIfAbsent(\"fees\", FEES);",
                 "accounts.computeIfAbsent(\"fees\", id -> FEES);",
-                "accounts.put(\"suspense\", suspense);",
-                "touched.addAll(SYSTEM);",
-                "touched = new ArrayList<>(SYSTEM);",
+                "accounts.computeIfAbsent(\"new\", id -> settings.getTemplate());",
+                "accounts.put(\"new\", accounts.getOrDefault(\"new\", suspense));",
+                "accounts.getOrDefault(\"new\", suspense).touch();",
                 "for (Account each : SYSTEM) accounts.put(each.id, each);",
-                "transfers.add(new Transfer(FEES));",
-                "accounts.computeIfAbsent(\"new\", id -> suspense).balance = new Money();",
-                "current = FEES;"
+                "touched.addAll(SYSTEM); touched.forEach(Account::touch);",
+                "touched = new ArrayList<>(SYSTEM); touched.getFirst().getTags().add(\"first\");",
+                "transfers.add(new Transfer(FEES)); transfers.getLast().to().touch();",
+                "current = Objects.requireNonNullElse(current, FEES); current.touch();",
+                "current.tags = FEES.tags; current.getTags().add(\"copied\");",
+                "board = START; board[0]++;"
             })
-    void sharedEntityIsRefused(String code) throws IOException {
-        assertRefused(bank(code), "stores an object that a field outside the state keeps", "Bank.");
+    void sharedObjectIsRefused(String code) throws IOException {
+        assertRefused(bank(code), "uses an object of a field outside the state");
     }
 
     @Test
@@ -78,10 +97,20 @@ class SharedEntityTests {
                 touched = new ArrayList<>(SYSTEM.stream().map(Account::new).toList());
                 touched.remove(FEES);
                 touched.removeAll(SYSTEM);
+                touched.forEach(Account::touch);
                 List<Account> local = new ArrayList<>();
                 local.add(FEES);
                 if (!touched.contains(FEES)) current = new Account(accounts.getOrDefault("other", suspense));
                 current.balance = Money.ZERO;
+                current.owner = Customer.GUEST;
+                current.touch();
+                current.tags = NO_TAGS;
+                current.tags = new ArrayList<>(current.tags);
+                current.getTags().add("new");
+                notes.getOrDefault("none", NO_TAGS).remove("old");
+                transfers.add(new Transfer(FEES));
+                board = START.clone();
+                board[0]++;
                 """));
     }
 }

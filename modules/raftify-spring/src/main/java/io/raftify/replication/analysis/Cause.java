@@ -138,9 +138,9 @@ enum Cause {
             "Get the object from its replicated field in each call, and pass it as an argument."),
     SHARED_ENTITY(
             Kind.UNREPLICATED,
-            "stores an object that a field outside the state keeps",
-            "commands change objects of that class. A rollback can miss such a change, and a restart separates the field from the state.",
-            "Store a new object, for example from a factory method, or make the class immutable."),
+            "uses an object of a field outside the state as a part of the state",
+            "a command can change it there. A rollback can miss that change, and a restart separates the field from the state.",
+            "Use a new object, for example from a factory method, or make the class immutable."),
     SUBCLASS_FIELD(
             Kind.UNREPLICATED,
             "changes a field of a subclass of a collection",

@@ -54,7 +54,7 @@ final class Ownership {
                     + "(get|find|row|column|values|entries|asMap|inverse|path|with)"
                     + "|kotlin/collections/\\w+ (find|elementAt|(max|min)\\w*)\\(");
 
-    private static final Pattern HAS_FALLBACK =
+    static final Pattern HAS_FALLBACK =
             Pattern.compile("java/util/\\S+ (orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
     private static final Pattern RETURNS_RECEIVER =
             Pattern.compile("java/(lang/StringBu\\w+ (append|insert)|util/StringJoiner add)\\(");

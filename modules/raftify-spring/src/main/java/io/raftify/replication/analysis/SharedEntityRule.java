@@ -2,106 +2,119 @@ package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.Places.Place;
+import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Finds a command that stores the object of a constant or of another unreplicated field, although commands change objects of its class.
- * A rollback does not start from that field, and a snapshot separates the two.
+ * Finds a command that stores the object of a constant or of another unreplicated field at a place where commands change objects. A
+ * rollback does not start from that field, and a snapshot separates the two.
  */
 @NullMarked
-record SharedEntityRule(Reach commands, StateWrites writes, Findings findings) {
+final class SharedEntityRule {
 
-    private static final Pattern STORES =
-            Pattern.compile("java/util/\\S+ (add|put|offer|push|set|replace|merge|compute)");
+    private static final List<String> ELEMENT = List.of(Ownership.ELEMENT);
+    private static final Pattern STORES = Pattern.compile("java/util/\\S+ (add|put|offer|push|set|compute)");
+    private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile(
+            "java/util/(\\w+ (of|copyOf)|Collections (empty|singleton|unmodifiable))|com/google/common/collect/Immutable"
+                    + "|kotlin/collections/\\w+ (empty|listOf|setOf|mapOf)");
 
-    void check() {
-        Set<Field> outside = commands.fields(commands.sites().filter(site -> !site.isAssignment()))
-                .filter(this::isOutsideState)
-                .collect(Collectors.toSet());
-        outside.removeIf(field -> !isChanged(contentOf(ResolvableType.forField(field))));
-        if (outside.isEmpty()) {
+    private final Reach commands;
+    private final Findings findings;
+    private final Places places;
+
+    /** Most applications store no such object, and then do not need these. */
+    private final Supplier<Set<Place>> changed = SingletonSupplier.of(this::findChangedPlaces);
+
+    SharedEntityRule(Reach commands, Findings findings) {
+        this.commands = commands;
+        this.findings = findings;
+        this.places = new Places(commands);
+    }
+
+    void check(Site site) {
+        if (site instanceof Call call) {
+            checkCall(call);
+        } else if (site.opcode() == Opcodes.PUTFIELD) {
+            commands.fields(Stream.of(site))
+                    .filter(field -> commands.state().isStored(field) && isMutable(field))
+                    .forEach(field -> checkStore(site, site.operand(0), () -> Stream.of(new Place(field, List.of()))));
+        }
+        places.changedBy(site).forEach(object -> checkDefaults(site, object));
+    }
+
+    private void checkCall(Call call) {
+        if (call.isStatic() || !call.is(STORES) || call.passed().isEmpty()) {
             return;
         }
-        for (Site site : commands.sites().toList()) {
-            storedBy(site)
-                    .flatMap(this::fieldsThatKeep)
-                    .filter(outside::contains)
-                    .distinct()
-                    .forEach(field -> findings.add(Cause.SHARED_ENTITY, site, WriteRule.nameOf(field)));
+        // The elements of the argument become those of the receiver, or else the argument itself does.
+        List<String> path = call.name().endsWith("All") ? List.of() : ELEMENT;
+        checkStore(
+                call,
+                call.passed().getLast(),
+                () -> places.of(call.receiver(), path, false).stream()
+                        .filter(place -> commands.state().isStored(place.field())));
+    }
+
+    private void checkStore(Site site, SourceValue value, Supplier<Stream<Place>> targets) {
+        boolean storesOnlyElements = site instanceof Call call && call.name().endsWith("All");
+        for (List<String> part : storesOnlyElements ? List.of(ELEMENT) : List.of(List.<String>of(), ELEMENT)) {
+            places.of(value, part, true).stream()
+                    .filter(this::isShared)
+                    .filter(origin -> targets.get().anyMatch(target -> isChanged(target.followedBy(part), origin)))
+                    .forEach(origin -> report(site, origin));
         }
     }
 
-    private boolean isOutsideState(Field field) {
-        return isRoot(field) && !commands.isState(field) && !commands.state().isStreamed(field);
-    }
-
-    private boolean isRoot(Field field) {
-        return Modifier.isStatic(field.getModifiers()) || commands.state().isOfABean(field);
-    }
-
-    /** The class of the elements if the type is a container, and otherwise its own class. */
-    private static Class<?> contentOf(ResolvableType type) {
-        if (type.isArray()) {
-            return type.getComponentType().toClass();
-        } else if (Map.class.isAssignableFrom(type.toClass())) {
-            return type.asMap().getGeneric(1).toClass();
+    /** {@link WriteRule} finds the writes that reach an unreplicated field in any other way. */
+    private void checkDefaults(Site site, SourceValue object) {
+        List<Place> shared = places.of(object, List.of(), true).stream()
+                .filter(origin -> isShared(origin) && !isUnmodifiable(origin))
+                .toList();
+        if (!shared.isEmpty()) {
+            Set<Place> direct = places.of(object, List.of(), false);
+            shared.stream().filter(origin -> !direct.contains(origin)).forEach(origin -> report(site, origin));
         }
-        return Collection.class.isAssignableFrom(type.toClass())
-                ? type.asCollection().getGeneric(0).toClass()
-                : type.toClass();
     }
 
-    private boolean isChanged(Class<?> type) {
-        return commands.state().users().containsKey(type)
-                && commands.sites().anyMatch(site -> changesStoredObject(site, type));
+    private void report(Site site, Place origin) {
+        findings.add(Cause.SHARED_ENTITY, site, WriteRule.nameOf(origin.field()));
     }
 
-    private boolean changesStoredObject(Site site, Class<?> type) {
-        Field field = commands.field(site);
-        return field != null
-                && !isRoot(field)
-                && field.getDeclaringClass().isAssignableFrom(type)
-                && WriteRule.changes(site, field)
-                && writes.mayBeState(site.receiver());
+    private boolean isShared(Place origin) {
+        return places.isOutsideState(origin.field()) && isMutable(origin.field());
     }
 
-    /** The values that the instruction puts into the state, or into an object of one of its classes. */
-    private Stream<SourceValue> storedBy(Site site) {
-        if (site instanceof Call call) {
-            boolean stores = !call.isStatic() && call.is(STORES) && writes.mayBeState(call.receiver());
-            return stores ? call.passed().stream().flatMap(this::withResultsOfLambdas) : Stream.empty();
-        }
-        return commands.fields(Stream.of(site))
-                .filter(field ->
-                        site.opcode() == Opcodes.PUTFIELD && commands.state().isStored(field))
-                .map(_ -> site.operand(0));
+    private static boolean isMutable(Field field) {
+        return !ValueType.of(ResolvableType.forField(field)).isImmutable();
     }
 
-    private Stream<SourceValue> withResultsOfLambdas(SourceValue value) {
-        Stream<SourceValue> results = commands.sources(value)
-                .flatMap(source -> source instanceof Call lambda && lambda.isLater()
-                        ? commands.targets(lambda).stream()
-                        : Stream.empty())
-                .flatMap(Code::results);
-        return Stream.concat(Stream.of(value), results);
+    private boolean isChanged(Place target, Place origin) {
+        return !isUnmodifiable(origin) && changed.get().stream().anyMatch(place -> place.isWithin(target));
     }
 
-    /** The roots that hold the value or its elements, with no field between them. */
-    private Stream<Field> fieldsThatKeep(SourceValue value) {
-        return Stream.of(List.<String>of(), List.of(Ownership.ELEMENT)).flatMap(path -> {
-            Trace trace = new Trace(commands, new SourceValue(1));
-            trace.add(value, path, List.of());
-            return new Ownership(commands, trace, _ -> true).roots().stream();
-        });
+    /** Code replaces such a collection before it changes one. Its elements are judged by themselves. */
+    private boolean isUnmodifiable(Place origin) {
+        return origin.path().isEmpty()
+                && commands.assignedValues(origin.field())
+                        .map(value -> value instanceof Call call && call.is(CREATES_UNMODIFIABLE))
+                        .reduce(Boolean::logicalAnd)
+                        .orElse(false);
+    }
+
+    private Set<Place> findChangedPlaces() {
+        return commands.sites()
+                .flatMap(places::changedBy)
+                .flatMap(object -> places.of(object, List.of(), false).stream())
+                .collect(Collectors.toSet());
     }
 }

@@ -270,7 +270,7 @@ final class StateWrites {
         return storesElement(site);
     }
 
-    private static boolean storesElement(Site site) {
+    static boolean storesElement(Site site) {
         return site.opcode() >= Opcodes.IASTORE && site.opcode() <= Opcodes.SASTORE && !fillsNewArray(site);
     }
 

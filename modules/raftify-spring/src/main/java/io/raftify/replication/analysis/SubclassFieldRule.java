@@ -16,7 +16,7 @@ record SubclassFieldRule(Reach commands, Findings findings) {
 
     void check(Site site) {
         Field field = commands.field(site);
-        if (field != null && isOfStoredCollection(field) && WriteRule.changes(site, field)) {
+        if (field != null && isOfStoredCollection(field) && changes(site, field)) {
             findings.add(Cause.SUBCLASS_FIELD, site, WriteRule.nameOf(field));
         }
     }
@@ -42,5 +42,11 @@ record SubclassFieldRule(Reach commands, Findings findings) {
                         level.getName().startsWith("java.util.") && !Modifier.isAbstract(level.getModifiers()));
         return !ConvertedValues.hasConverter(type)
                 && (hasStorageOfJdk || commands.applicationCode().isNearABean(type));
+    }
+
+    private static boolean changes(Site site, Field field) {
+        return site.isAssignment()
+                ? !WriteRule.isNoChange(site, field)
+                : site.callsOnResult().anyMatch(WriteRule::changesFirstArgument);
     }
 }

@@ -152,13 +152,6 @@ record WriteRule(Reach reach, Findings findings) {
                         && assignment.code().isThis(assignment.receiver()));
     }
 
-    /** Whether the instruction assigns the field, or reads it for a known mutator. */
-    static boolean changes(Site site, Field field) {
-        return site.isAssignment()
-                ? !isNoChange(site, field)
-                : site.callsOnResult().anyMatch(WriteRule::changesFirstArgument);
-    }
-
     /** Whether the call is a known mutator of a library. The receiver counts as the first argument. */
     static boolean changesFirstArgument(Call call) {
         return changesCollection(call)

@@ -16,9 +16,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotBesideRollbackTests {
 
     private static final int LINES = 3;
+    private static final int MANY_LINES = 400_000;
 
     /** Commands only append, so a snapshot needs only the list and its length. */
     static class Ledger implements StreamedState {
@@ -107,6 +110,45 @@ class SnapshotBesideRollbackTests {
             failed.join();
             assertRestoresAllLines(member, written.get());
         });
+    }
+
+    @Test
+    void rollbackDoesNotWaitUntilASlowTargetHasTheSnapshot() {
+        Member.run(Ledger.class, member -> {
+            member.target().lines.addAll(Collections.nCopies(MANY_LINES, 1L));
+            StateSnapshot snapshot =
+                    member.context().getBean(ReplicatedStateMachine.class).snapshot();
+            SlowTarget target = new SlowTarget();
+            FutureTask<Boolean> written = new FutureTask<>(() -> {
+                snapshot.writeTo(target);
+                return true;
+            });
+            Thread.startVirtualThread(written);
+            await().until(() -> target.size() > MANY_LINES / 4);
+
+            fail(member);
+
+            assertThat(written).isNotDone();
+            target.slow = false;
+            assertThat(written.get()).isTrue();
+            member.node().restore(target.toByteArray());
+            assertThat(member.bean().lines()).hasSize(MANY_LINES);
+        });
+    }
+
+    /** Takes about 100 KB a second. */
+    private static final class SlowTarget extends ByteArrayOutputStream {
+
+        volatile boolean slow = true;
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // The test reads the size meanwhile.
+        public void write(byte[] bytes, int offset, int length) {
+            if (slow) {
+                LockSupport.parkNanos(length * 10_000L);
+            }
+            super.write(bytes, offset, length);
+        }
     }
 
     private static StateSnapshot fillAndCapture(Member<Ledger> member) {
