@@ -74,6 +74,32 @@ class AgreementSimulationTests {
         assertThat(Simulation.replay(setup, steps, null)).isNull();
     }
 
+    /** The member crashes between the seal of its trusted state and the snapshot. Its replay contradicts the earlier seal again. */
+    @Test
+    void operatorTrustsAMemberAgainThatHasCrashedBeforeItsSnapshot() {
+        List<Build> builds =
+                List.of(new Build(1, 1, Build.ALL_FIELDS, false), new Build(2, 2, Build.ALL_FIELDS, false));
+        Setup setup = new Setup(1, 0, builds, Setup.Ending.RECOVER, -1, false);
+        Step round = new Step(Step.Kind.ROUND, 0, 127);
+        Step crash = new Step(Step.Kind.CRASH, 0, 0);
+        List<Step> steps = List.of(
+                round,
+                new Step(Step.Kind.COMMAND, 0, 2),
+                crash,
+                new Step(Step.Kind.START, 0, 1),
+                round,
+                round,
+                crash,
+                new Step(Step.Kind.START, 0, 0),
+                new Step(Step.Kind.ROUND, 0, 255),
+                new Step(Step.Kind.TRUST, 0, 0),
+                round,
+                round,
+                crash);
+
+        assertThat(Simulation.replay(setup, steps, null)).isNull();
+    }
+
     private static void simulate(int runs) {
         System.out.println(
                 "AgreementSimulationTests: -Draftify.test.seed=" + SEED + " -Draftify.test.round-count=" + runs);

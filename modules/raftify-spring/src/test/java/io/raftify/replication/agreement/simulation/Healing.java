@@ -253,7 +253,15 @@ final class Healing {
         boolean answeredLast =
                 member.state().command() == raft.committed().lastCommand() && member.remembersLastCommand();
         boolean simple = !dropsData() && !cluster.checker().wasDisturbed();
-        return raft.isVoter(member) && oneBuild && answeredLast && contradictsNothing && simple;
+        // An operator's choice overrules an earlier seal. Without a snapshot, a replay contradicts that seal again.
+        boolean replaysOverruledSeal =
+                member.snapshot().index() < raft.committed().amnesty();
+        return raft.isVoter(member)
+                && oneBuild
+                && answeredLast
+                && contradictsNothing
+                && simple
+                && !replaysOverruledSeal;
     }
 
     private boolean dropsData() {
