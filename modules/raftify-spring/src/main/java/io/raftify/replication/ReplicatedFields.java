@@ -61,7 +61,9 @@ public final class ReplicatedFields {
     }
 
     private static List<ReplicatedField> fields(BeanCatalog catalog, ApplicationState state) {
-        Map<String, byte[]> digests = new StateDigests(state).capture().digests();
+        StateDigests ofState = new StateDigests(state);
+        ofState.ignoreSharing(true);
+        Map<String, byte[]> digests = ofState.capture().digests();
         List<ReplicatedField> fields = new ArrayList<>();
         for (ReplicatedBean bean : catalog.beans()) {
             bean.state().values().forEach((field, value) -> {

@@ -19,9 +19,13 @@ class CheckpointsTests {
     private final Checkpoints checkpoints = checkpoints();
 
     private static Checkpoints checkpoints() {
+        return new Checkpoints(digests(), Runnable::run);
+    }
+
+    private static StateDigests digests() {
         ApplicationState state = new ApplicationState(new CborFormat());
         state.begin(List.of());
-        return new Checkpoints(new StateDigests(state), Runnable::run);
+        return new StateDigests(state);
     }
 
     /** Applies the entries, and returns those after which digests were taken. */
@@ -45,6 +49,26 @@ class CheckpointsTests {
         assertThat(Checkpoints.following(1_000, 250_000)).isEqualTo(16_000);
         assertThat(Checkpoints.following(16_000, 250_000)).isEqualTo(32_000);
         assertThat(Checkpoints.following(16_000, 16_000)).isEqualTo(17_000);
+    }
+
+    @Test
+    void aSnapshotSaysWhetherItsDigestsIgnoreSharing() throws IOException {
+        for (boolean ignores : new boolean[] {false, true}) {
+            StateDigests written = digests();
+            written.ignoreSharing(ignores);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            new Checkpoints(written, Runnable::run).write(new DataOutputStream(bytes));
+            StateDigests read = digests();
+            read.ignoreSharing(!ignores);
+            Checkpoints restored = new Checkpoints(read, Runnable::run);
+
+            restored.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())))
+                    .run();
+
+            assertThat(bytes.size()).isEqualTo(ignores ? 2 * Long.BYTES : Long.BYTES);
+            assertThat(read.ignoresSharing()).isEqualTo(ignores);
+            assertThat(taken(restored, 999, 1_000)).containsExactly(1_000L);
+        }
     }
 
     @Test

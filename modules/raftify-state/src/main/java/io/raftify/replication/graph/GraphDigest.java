@@ -37,11 +37,13 @@ final class GraphDigest {
     private final Deque<Node> left = new ArrayDeque<>();
 
     /** Gets the output of the generator. Containers share that generator, because a nested one would allocate 20 KB of buffers. */
-    private ElementHashes hashes = new ElementHashes();
+    private ElementHashes hashes;
 
     private long hashedBytes;
 
-    GraphDigest(Shapes shapes, Capture capture) {
+    /** @param ignoresSharing whether equal objects count once, so that one shared object equals several copies of it */
+    GraphDigest(Shapes shapes, Capture capture, boolean ignoresSharing) {
+        this.hashes = ignoresSharing ? ElementHashes.distinct() : new ElementHashes();
         this.shapes = shapes;
         this.capture = capture;
     }

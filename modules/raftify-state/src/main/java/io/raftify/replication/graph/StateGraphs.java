@@ -131,7 +131,12 @@ public final class StateGraphs {
 
         /** Hashes the first root and all that it refers to. */
         public byte[] digest() {
-            GraphDigest graph = new GraphDigest(shapes, capture);
+            return digest(false);
+        }
+
+        /** @param ignoresSharing whether one shared object equals several copies of it */
+        public byte[] digest(boolean ignoresSharing) {
+            GraphDigest graph = new GraphDigest(shapes, capture, ignoresSharing);
             byte[] digest = graph.digest();
             hashedBytes = graph.hashedBytes();
             return digest;

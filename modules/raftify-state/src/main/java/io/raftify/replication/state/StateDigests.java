@@ -39,6 +39,7 @@ public final class StateDigests {
     private final AtomicLong captureNanos = new AtomicLong();
 
     private volatile long hashedBytes;
+    private volatile boolean ignoresSharing;
 
     /** What was reported. */
     private final Set<Object> unhashed = ConcurrentHashMap.newKeySet();
@@ -48,6 +49,16 @@ public final class StateDigests {
 
     public StateDigests(ApplicationState state) {
         this.state = state;
+    }
+
+    /** Whether one shared object gets the same digest as several copies of it. */
+    public boolean ignoresSharing() {
+        return ignoresSharing;
+    }
+
+    /** Applies to later captures. */
+    public void ignoreSharing(boolean ignores) {
+        ignoresSharing = ignores;
     }
 
     /**
@@ -70,6 +81,7 @@ public final class StateDigests {
     public Captured capture() {
         long start = System.nanoTime();
         Map<String, Supplier<byte[]>> parts = new LinkedHashMap<>();
+        boolean withoutSharing = ignoresSharing;
         List<StateGraphs.Captured> graphs = new ArrayList<>();
         for (BeanState bean : state.beans()) {
             for (StateField field : bean.fields()) {
@@ -83,7 +95,7 @@ public final class StateDigests {
                 try {
                     StateGraphs.Captured captured = field.captureForDigest();
                     graphs.add(captured);
-                    parts.put(name, captured::digest);
+                    parts.put(name, () -> captured.digest(withoutSharing));
                 } catch (UnwritableStateException unwritable) {
                     parts.put(name, () -> {
                         throw unwritable;
