@@ -27,6 +27,12 @@ record AccessPath(Site root, List<Field> fields) {
                 .map(source -> of(reach, source));
     }
 
+    /** Whether two values of one method have the same path. */
+    static boolean isSame(Reach reach, SourceValue first, SourceValue second) {
+        Optional<AccessPath> path = of(reach, first);
+        return path.isPresent() && path.equals(of(reach, second));
+    }
+
     private static AccessPath of(Reach reach, Site source) {
         return fieldReadBy(reach, source)
                 .flatMap(field -> of(reach, source.receiver()).map(owner -> owner.followedBy(field)))
@@ -68,7 +74,8 @@ record AccessPath(Site root, List<Field> fields) {
         return isPrefix ? Optional.of(fields.subList(length, fields.size())) : Optional.empty();
     }
 
-    private static Stream<Site> argumentsAt(Reach reach, Call call, int position) {
+    /** The argument at this position, in each method that the call runs. */
+    static Stream<Site> argumentsAt(Reach reach, Call call, int position) {
         return reach.targets(call).stream()
                 .flatMap(target -> target.sites().stream().limit(1))
                 .map(Site::before)

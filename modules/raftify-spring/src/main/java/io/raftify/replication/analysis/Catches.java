@@ -296,6 +296,13 @@ final class Catches {
         return isReturn(instruction) ? Stream.empty() : Stream.ofNullable(instruction.getNext());
     }
 
+    /** The instruction and those that can run after it if nothing throws. A path ends at an instruction that the test accepts. */
+    static Set<AbstractInsnNode> after(Site site, Predicate<AbstractInsnNode> ends) {
+        return Walk.<AbstractInsnNode>from(
+                Set.of(site.instruction()),
+                each -> ends.test(each) || each.getOpcode() == Opcodes.ATHROW ? Stream.empty() : following(each));
+    }
+
     boolean alwaysThrows(Call call) {
         List<Code> targets = reach.targets(call);
         return !call.isLater()

@@ -3,7 +3,6 @@ package io.raftify.replication.analysis;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.asm.tree.JumpInsnNode;
-import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.bytecode.Walk;
 import java.lang.reflect.Field;
@@ -34,7 +33,8 @@ record DequeLoopRule(Reach reach, Findings findings) {
             return;
         }
         SourceValue deque = withoutReversal(loop.receiver());
-        if (isArrayDeque(loop, deque) && isUnreviewedState(deque)) {
+        CollectionValue collection = new CollectionValue(reach, deque);
+        if (collection.hasClass(ArrayDeque.class, loop) && collection.isUnreviewedState(Cause.DEQUE_LOOP.kind())) {
             AccessPath.of(reach, deque).ifPresent(path -> check(loop, path));
         }
     }
@@ -58,25 +58,6 @@ record DequeLoopRule(Reach reach, Findings findings) {
                 .map(Site::receiver)
                 .findAny()
                 .orElse(deque);
-    }
-
-    private boolean isArrayDeque(Call loop, SourceValue deque) {
-        List<Site> origins = new Trace(reach, deque).origins(_ -> false);
-        Stream<Boolean> created = origins.stream()
-                .filter(origin -> origin.opcode() == Opcodes.NEW)
-                .map(origin -> ((TypeInsnNode) origin.instruction()).desc.equals("java/util/ArrayDeque"));
-        Stream<Boolean> held = reach.fields(origins.stream())
-                .flatMap(field -> reach.objects().valuesOf(field).stream())
-                .map(ArrayDeque.class::isInstance);
-        return Stream.concat(created, held)
-                .reduce(Boolean::logicalAnd)
-                .orElse(loop.type().equals("ArrayDeque"));
-    }
-
-    private boolean isUnreviewedState(SourceValue deque) {
-        Set<Field> roots = new Ownership(reach, deque, reach.state()::contains).roots();
-        return roots.stream()
-                .anyMatch(root -> reach.isState(root) && !reach.state().isReviewed(root, Cause.DEQUE_LOOP.kind()));
     }
 
     private static boolean isCallbackOf(Call loop, Call call) {

@@ -4,7 +4,6 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.AbstractInsnNode;
 import io.raftify.replication.bytecode.Walk;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,8 +27,8 @@ record DequeUse(Reach reach, Call call, AccessPath deque) {
     boolean mayFollowRemoval(Predicate<AbstractInsnNode> excluded) {
         return call.code()
                 .calls()
-                .filter(earlier ->
-                        !earlier.equals(call) && after(earlier, excluded).contains(call.instruction()))
+                .filter(earlier -> !earlier.equals(call)
+                        && Catches.after(earlier, excluded).contains(call.instruction()))
                 .anyMatch(earlier -> new DequeUse(reach, earlier, deque).mayRemove());
     }
 
@@ -53,7 +52,7 @@ record DequeUse(Reach reach, Call call, AccessPath deque) {
         }
         return usesInTargets()
                 .filter(use -> !use.isDeferred() && !use.mayFollowRemoval(_ -> false))
-                .filter(use -> after(use.call, _ -> false).stream().anyMatch(Catches::isReturn));
+                .filter(use -> Catches.after(use.call, _ -> false).stream().anyMatch(Catches::isReturn));
     }
 
     /** A constant argument such as {@code false} can turn the change off. */
@@ -66,14 +65,5 @@ record DequeUse(Reach reach, Call call, AccessPath deque) {
 
     boolean isDeferred() {
         return call.isLater() && Callbacks.escapes(call);
-    }
-
-    /** The instruction and those that can run after it if nothing throws. A path ends at an instruction that the test accepts. */
-    private static Set<AbstractInsnNode> after(Site site, Predicate<AbstractInsnNode> ends) {
-        return Walk.<AbstractInsnNode>from(
-                Set.of(site.instruction()),
-                each -> ends.test(each) || each.getOpcode() == Opcodes.ATHROW
-                        ? Stream.empty()
-                        : Catches.following(each));
     }
 }
