@@ -5,7 +5,6 @@ import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,6 +42,13 @@ final class HashOrder {
                     + "|java/lang/invoke/StringConcatFactory ");
     private static final Pattern IN_ORDER =
             Pattern.compile("java/util/stream/Collectors (joining|reducing|to\\w*List)");
+
+    private static final Pattern TAKES_FACTORY =
+            Pattern.compile("java/util/stream/Collectors (toCollection|toMap|groupingBy)\\(");
+    private static final Pattern SEQUENCE =
+            Pattern.compile("java/util/(concurrent/)?(Array|ConcurrentLinked|CopyOn|Linked|Stack|Vector)");
+    private static final Pattern EXTREME =
+            Pattern.compile("java/util/Collections (min|max)\\(Ljava/util/Collection;Ljava/util/Comparator;");
 
     private static final Pattern KOTLIN_TABLE = Pattern.compile("kotlin/\\S+Kt (hash(Map|Set)Of|toHashSet)");
     private static final Pattern KOTLIN_VIEW =
@@ -90,7 +96,15 @@ final class HashOrder {
     }
 
     /** The operands whose order a call makes visible, if they have one. */
-    static List<SourceValue> seenBy(Call call, Function<SourceValue, Stream<Site>> sources) {
+    static List<SourceValue> seenBy(Call call, Reach reach) {
+        if (call.is(EXTREME)) {
+            boolean canTie = reach.sources(call.passed().get(1))
+                    .noneMatch(each -> each instanceof Call comparator && Pipelines.avoidsTies(comparator));
+            return canTie ? call.passed().subList(0, 1) : List.of();
+        }
+        if (new OrderedCallbacks(reach).recordsOrder(call)) {
+            return List.of(call.receiver());
+        }
         if (call.is(KOTLIN_FILTER)) {
             return call.passed().subList(0, 1);
         }
@@ -104,8 +118,28 @@ final class HashOrder {
             return isInlinedAggregate(call) ? List.of() : List.of(call.receiver());
         }
         boolean collects = call.name().equals("collect")
-                && sources.apply(call.passed().get(0)).anyMatch(each -> each instanceof Call made && made.is(IN_ORDER));
+                && reach.sources(call.passed().get(0))
+                        .anyMatch(
+                                each -> each instanceof Call made && (made.is(IN_ORDER) || fillsSequence(made, reach)));
         return !call.isStatic() && (collects || call.is(SHOWS_RECEIVER)) ? List.of(call.receiver()) : List.of();
+    }
+
+    /** Whether the collector has a factory for a container that keeps the order of insertion. */
+    static boolean fillsSequence(Call collector, Reach reach) {
+        return collector.is(TAKES_FACTORY)
+                && collector
+                        .passedAs("java/util/function/Supplier"::equals)
+                        .flatMap(reach::sources)
+                        .anyMatch(source -> source instanceof Call factory && createsSequence(factory, reach));
+    }
+
+    private static boolean createsSequence(Call factory, Reach reach) {
+        return factory.is(SEQUENCE)
+                || reach.targets(factory).stream()
+                        .flatMap(Code::results)
+                        .flatMap(reach::sources)
+                        .anyMatch(result -> result.instruction() instanceof TypeInsnNode created
+                                && SEQUENCE.matcher(created.desc).lookingAt());
     }
 
     /** Whether the loop that begins here is that of Kotlin's {@code any}, {@code count} or the like. */

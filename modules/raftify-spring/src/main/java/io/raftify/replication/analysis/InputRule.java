@@ -122,7 +122,7 @@ final class InputRule {
             }
             settings.copierOf(call)
                     .ifPresent(copier -> report(Cause.COPIED_SETTING, call, "a variable of a lambda", false));
-            HashOrder.seenBy(call, reach::sources).forEach(seen -> checkOrder(call, seen));
+            HashOrder.seenBy(call, reach).forEach(seen -> checkOrder(call, seen));
         } else if (field != null && !reach.state().contains(field) && !site.isAssignment()) {
             checkRead(site, field);
             checkInitialMap(site, field);
@@ -427,14 +427,14 @@ final class InputRule {
     }
 
     /** Whether the first use of a copy sorts it in natural order. A comparator often has ties, which keep the order of the table. */
-    private static boolean isSortedNext(Call copy) {
+    private boolean isSortedNext(Call copy) {
         Set<AbstractInsnNode> list = copy.name().equals("<init>") ? copy.receiver().insns : Set.of(copy.instruction());
         return copy.code()
                 .calls()
                 .filter(user ->
                         !user.equals(copy) && user.arguments().stream().anyMatch(value -> value.insns.equals(list)))
                 .findFirst()
-                .filter(user -> user.key().equals("java/util/Collections sort(Ljava/util/List;)V"))
+                .filter(new Pipelines(reach)::sortsInNaturalOrder)
                 .isPresent();
     }
 

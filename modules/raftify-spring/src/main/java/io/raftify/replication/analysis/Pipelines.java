@@ -1,5 +1,6 @@
 package io.raftify.replication.analysis;
 
+import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,6 +19,9 @@ record Pipelines(Reach reach) {
     private static final Pattern RETURNS_VALUE = Pattern.compile("\\S+ \\S+\\)([ZCBSIJ]|L" + VALUE + ";)$");
     private static final Pattern COMPARES_VALUES = Pattern.compile(VALUE + " compare(To)?\\(");
     private static final Pattern NATURAL_ORDER = Pattern.compile("java/util/Comparator (natural|reverse)Order\\(");
+    private static final Pattern BREAKS_TIES = Pattern.compile(
+            "java/util/(Comparator thenComparing|Map\\$Entry comparingByKey\\(\\)|Collections reverseOrder\\(\\))");
+    private static final Pattern SORTS_LIST = Pattern.compile("java/util/\\w*List sort\\(");
 
     private static final Pattern OPENS = Pattern.compile("java/util/(Collection|\\w*(List|Set)) stream\\(\\)");
     private static final Pattern PER_ELEMENT = Pattern.compile("java/util/stream/Stream (filter|map|flatMap)\\(");
@@ -26,6 +30,7 @@ record Pipelines(Reach reach) {
     private static final Pattern COLLECTS = Pattern.compile("java/util/stream/Stream collect\\(Ljava/util/stream/");
     private static final Pattern LISTS = Pattern.compile("java/util/stream/Stream toList\\(");
     private static final Pattern TO_LIST = Pattern.compile("java/util/stream/Collectors to(Unmodifiable)?List\\(");
+    private static final Pattern TO_COLLECTION = Pattern.compile("java/util/stream/Collectors toCollection\\(");
     private static final Pattern TO_SET = Pattern.compile("java/util/stream/Collectors to(Unmodifiable)?Set\\(");
 
     /** Without a merge function, a repeated key fails in every order. */
@@ -37,9 +42,27 @@ record Pipelines(Reach reach) {
         return call.is(EXTREME) && !call.isLater() && hasNoTies(call) && hasOnlyPureSteps(call.receiver());
     }
 
+    /** Whether the call creates a comparator for the natural order, or one with a further criterion for ties. */
+    static boolean avoidsTies(Call comparator) {
+        return comparator.is(COMPARES_VALUES) || comparator.is(NATURAL_ORDER) || comparator.is(BREAKS_TIES);
+    }
+
+    boolean sortsInNaturalOrder(Call call) {
+        if (call.is(SORTS_LIST) && !call.isLater()) {
+            return reach.sources(call.passed().getFirst())
+                    .allMatch(order -> order.opcode() == Opcodes.ACONST_NULL
+                            || (order instanceof Call comparator && comparator.is(NATURAL_ORDER)));
+        }
+        return call.key().equals("java/util/Collections sort(Ljava/util/List;)V");
+    }
+
     /** Whether the call ends a stream with a list that has the same elements for every order. */
     boolean collectsList(Call call) {
-        boolean lists = call.is(LISTS) || collectsWith(call, collector -> collector.is(TO_LIST));
+        boolean lists = call.is(LISTS)
+                || collectsWith(
+                        call,
+                        collector -> collector.is(TO_LIST)
+                                || (collector.is(TO_COLLECTION) && HashOrder.fillsSequence(collector, reach)));
         return lists && !call.isLater() && hasOnlyPureSteps(call.receiver());
     }
 
