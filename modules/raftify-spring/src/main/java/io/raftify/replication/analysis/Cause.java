@@ -115,6 +115,11 @@ enum Cause {
             "changes an ArrayDeque within a loop over it",
             "whether the loop throws depends on the deque's array, which a restart changes, so it can fail on some members only.",
             "Loop over a copy, such as List.copyOf(deque). To visit the added elements too, call poll() until the deque is empty."),
+    REMOVED_ENTRY(
+            Kind.ORDER,
+            "reads an entry of a TreeMap after its removal",
+            "the entry can then show the next key and value. That depends on the shape of the tree, which a restart changes, so members can differ.",
+            "Read the key and the value before the removal."),
     ARITHMETIC(
             Kind.ARITHMETIC,
             "calls a function whose result depends on the processor",
