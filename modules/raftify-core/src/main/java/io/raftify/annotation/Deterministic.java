@@ -104,7 +104,8 @@ public @interface Deterministic {
          */
         IDENTITY,
         /**
-         * A command depends on the iteration order of a collection, or adds to an {@code ArrayDeque} of the state within a loop over it.
+         * A command depends on the iteration order of a collection, adds to an {@code ArrayDeque} of the state within a loop over it, or reads
+         * an entry of a {@code TreeMap} after its removal.
          */
         ORDER,
         /** The replicated state is read outside a command or query. */
