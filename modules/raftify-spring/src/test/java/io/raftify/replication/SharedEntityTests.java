@@ -61,6 +61,7 @@ class SharedEntityTests {
                     @ReplicatedState List<Account> touched = new ArrayList<>();
                     @ReplicatedState Account current;
                     @ReplicatedState int[] board = {};
+                    @ReplicatedState Account[] seats = new Account[1];
                     @ReplicatedCommand("credit") public void credit(String id) {
                         Account account = accounts.get(id); account.balance = account.balance.plus(1); account.touch();
                     }
@@ -83,10 +84,46 @@ class SharedEntityTests {
                 "transfers.add(new Transfer(FEES)); transfers.getLast().to().touch();",
                 "current = Objects.requireNonNullElse(current, FEES); current.touch();",
                 "current.tags = FEES.tags; current.getTags().add(\"copied\");",
+                "accounts.replace(\"fees\", FEES);",
+                "accounts.merge(\"fees\", FEES, (old, given) -> old);",
+                "seats[0] = suspense; seats[0].touch();",
                 "board = START; board[0]++;"
             })
     void sharedObjectIsRefused(String code) throws IOException {
         assertRefused(bank(code), "uses an object of a field outside the state");
+    }
+
+    @Test
+    void comparatorsFactoriesAndConstantsWithoutContentAreAccepted() throws IOException {
+        assertStarts(new CheckedApp(directory, """
+                public static class Order { long price; int left; }
+                public sealed interface Discount permits None, Coupon {}
+                public record None() implements Discount {}
+                public static final class Coupon implements Discount { int uses; }
+                public static class Book {
+                    static final Comparator<Order> BY_PRICE = Comparator.comparingLong(order -> order.price);
+                    static final Discount NONE = new None();
+                    static final int[] NO_TRADES = new int[0];
+                    final TreeSet<Order> bids = new TreeSet<>(BY_PRICE);
+                    Discount discount = NONE;
+                    int[] trades = NO_TRADES;
+                }
+                public static class Exchange {
+                    static final java.util.function.Function<String, Book> NEW_BOOK = name -> new Book();
+                    @ReplicatedState final Map<String, Book> books = new TreeMap<>();
+                    @ReplicatedCommand("open") public void open(String name) { books.putIfAbsent(name, new Book()); }
+                    @ReplicatedCommand("trade") public void trade(String name) {
+                        Book book = books.computeIfAbsent(name, NEW_BOOK);
+                        book.bids.first().left--;
+                        if (book.discount instanceof Coupon coupon) coupon.uses++;
+                        book.trades = Arrays.copyOf(book.trades, 1);
+                        book.trades[0]++;
+                        TreeSet<Order> local = new TreeSet<>(Book.BY_PRICE);
+                        local.addAll(book.bids);
+                        local.first().left--;
+                    }
+                }
+                """).context("Exchange"));
     }
 
     @Test

@@ -401,7 +401,7 @@ final class Ownership {
         }
         addContainer(created);
         created.site().callsOnResult().forEach(call -> {
-            if (call.is(ADDS) && !call.passed().isEmpty()) {
+            if (call.is(ADDS) && !call.passed().isEmpty() && !call.descriptor().endsWith("Ljava/util/Comparator;)V")) {
                 boolean all = call.name().equals("<init>") || call.name().endsWith("All");
                 trace.add(call.passed().get(call.passed().size() - 1), all ? path : Trace.rest(path), created.calls());
             }

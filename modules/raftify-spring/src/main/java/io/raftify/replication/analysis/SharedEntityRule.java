@@ -1,6 +1,7 @@
 package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
+import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Places.Place;
 import io.raftify.replication.types.ValueType;
@@ -23,7 +24,8 @@ import org.springframework.util.function.SingletonSupplier;
 final class SharedEntityRule {
 
     private static final List<String> ELEMENT = List.of(Ownership.ELEMENT);
-    private static final Pattern STORES = Pattern.compile("java/util/\\S+ (add|put|offer|push|set|compute)");
+    private static final Pattern STORES =
+            Pattern.compile("java/util/\\S+ (add|put|offer|push|set|compute|merge|replace\\()");
     private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile(
             "java/util/(\\w+ (of|copyOf)|Collections (empty|singleton|unmodifiable))|com/google/common/collect/Immutable"
                     + "|kotlin/collections/\\w+ (empty|listOf|setOf|mapOf)");
@@ -44,6 +46,8 @@ final class SharedEntityRule {
     void check(Site site) {
         if (site instanceof Call call) {
             checkCall(call);
+        } else if (site.opcode() == Opcodes.AASTORE) {
+            checkStore(site, site.operand(0), () -> inState(site.operand(2), ELEMENT));
         } else if (site.opcode() == Opcodes.PUTFIELD) {
             commands.fields(Stream.of(site))
                     .filter(field -> commands.state().isStored(field) && isMutable(field))
@@ -58,11 +62,14 @@ final class SharedEntityRule {
         }
         // The elements of the argument become those of the receiver, or else the argument itself does.
         List<String> path = call.name().endsWith("All") ? List.of() : ELEMENT;
-        checkStore(
-                call,
-                call.passed().getLast(),
-                () -> places.of(call.receiver(), path, false).stream()
-                        .filter(place -> commands.state().isStored(place.field())));
+        SourceValue value = call.passed()
+                .get(call.name().equals("merge") ? 1 : call.passed().size() - 1);
+        checkStore(call, value, () -> inState(call.receiver(), path));
+    }
+
+    private Stream<Place> inState(SourceValue container, List<String> path) {
+        return places.of(container, path, false).stream()
+                .filter(place -> commands.state().isStored(place.field()));
     }
 
     private void checkStore(Site site, SourceValue value, Supplier<Stream<Place>> targets) {
@@ -94,21 +101,35 @@ final class SharedEntityRule {
         return places.isOutsideState(origin.field()) && isMutable(origin.field());
     }
 
+    /** A function is passed to a collection, but is not stored in it. */
     private static boolean isMutable(Field field) {
-        return !ValueType.of(ResolvableType.forField(field)).isImmutable();
+        return !field.getType().isAnnotationPresent(FunctionalInterface.class)
+                && !ValueType.of(ResolvableType.forField(field)).isImmutable();
     }
 
     private boolean isChanged(Place target, Place origin) {
         return !isUnmodifiable(origin) && changed.get().stream().anyMatch(place -> place.isWithin(target));
     }
 
-    /** Code replaces such a collection before it changes one. Its elements are judged by themselves. */
+    /** Code replaces such an object before it changes one. The elements of a collection are judged by themselves. */
     private boolean isUnmodifiable(Place origin) {
         return origin.path().isEmpty()
                 && commands.assignedValues(origin.field())
-                        .map(value -> value instanceof Call call && call.is(CREATES_UNMODIFIABLE))
+                        .map(this::createsUnmodifiable)
                         .reduce(Boolean::logicalAnd)
                         .orElse(false);
+    }
+
+    private boolean createsUnmodifiable(Site creation) {
+        return switch (creation.opcode()) {
+            case Opcodes.NEWARRAY, Opcodes.ANEWARRAY ->
+                commands.sources(creation.operand(0)).allMatch(length -> length.opcode() == Opcodes.ICONST_0);
+            case Opcodes.NEW ->
+                commands.load(creation.code(), ((TypeInsnNode) creation.instruction()).desc)
+                        .filter(type -> ValueType.of(type).isImmutable())
+                        .isPresent();
+            default -> creation instanceof Call call && call.is(CREATES_UNMODIFIABLE);
+        };
     }
 
     private Set<Place> findChangedPlaces() {

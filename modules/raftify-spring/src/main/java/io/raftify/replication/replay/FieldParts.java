@@ -18,11 +18,13 @@ final class FieldParts {
             StateDigests.shortened(HashedOutput.hashOf(new byte[Long.BYTES + Integer.BYTES]));
 
     private final ApplicationState state;
+    private final StateDigests stateDigests;
     private final List<FieldForm> forms;
     private final Map<String, Long> layouts;
 
     FieldParts(ApplicationState state, StateDigests digests) {
         this.state = state;
+        this.stateDigests = digests;
         this.forms = digests.forms();
         this.layouts = digests.looseForms().stream().collect(Collectors.toMap(FieldForm::name, FieldForm::layout));
     }
@@ -33,11 +35,12 @@ final class FieldParts {
     }
 
     List<FieldPart> of(Map<String, byte[]> digests, Set<String> newFields) {
+        Set<String> unchanged = stateDigests.withInitialValues(digests);
         return forms.stream()
                 .map(form -> {
                     long digest = StateDigests.shortened(digests.get(form.name()));
                     boolean initial =
-                            digest != 0 && digest == (form.layout() == FieldForm.STREAMED ? NO_TIMERS : form.initial());
+                            form.layout() == FieldForm.STREAMED ? digest == NO_TIMERS : unchanged.contains(form.name());
                     return FieldPart.newBuilder()
                             .setName(form.name())
                             .addAllFormerly(form.formerly())

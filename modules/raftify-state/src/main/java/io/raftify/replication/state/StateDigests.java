@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,6 +134,14 @@ public final class StateDigests {
                 ? null
                 : "Members are not compared in " + failing
                         + ", because no digest can be computed. Fix the cause that the log names.";
+    }
+
+    /** The names of the fields whose digests are those of their initial values. Callable from any thread. */
+    public Set<String> withInitialValues(Map<String, byte[]> digests) {
+        return state.fields().stream()
+                .filter(field -> field.isDigestOfInitialValue(digests.getOrDefault(field.qualifiedName(), UNHASHED)))
+                .map(StateField::qualifiedName)
+                .collect(Collectors.toSet());
     }
 
     /** Describes every part that may have a digest. */
