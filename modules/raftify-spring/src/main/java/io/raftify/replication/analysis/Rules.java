@@ -43,6 +43,7 @@ final class Rules {
         commands.sites().forEach(site -> writes.checkInCommand(site, texts, harmless));
         commands.calls().forEach(new SinkRule(commands, inCommands)::check);
         commands.calls().forEach(new DequeLoopRule(commands, inCommands)::check);
+        commands.calls().forEach(new EnumHashRule(commands, inCommands)::check);
         commands.calls().forEach(new RemovedEntryRule(commands, inCommands)::check);
         return List.copyOf(found);
     }

@@ -134,7 +134,7 @@ public final class StateGraphs {
             return digest(false);
         }
 
-        /** @param ignoresSharing whether one shared object equals several copies of it */
+        /** As {@link #digest()}. If it ignores sharing, one shared object equals several copies of it. */
         public byte[] digest(boolean ignoresSharing) {
             GraphDigest graph = new GraphDigest(shapes, capture, ignoresSharing);
             byte[] digest = graph.digest();
