@@ -1,5 +1,6 @@
 package io.raftify.replication;
 
+import io.raftify.internal.FormatFeature;
 import io.raftify.replication.model.BeanCatalog;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.outcome.OutcomeReader;
@@ -62,7 +63,7 @@ public final class ReplicatedFields {
 
     private static List<ReplicatedField> fields(BeanCatalog catalog, ApplicationState state) {
         StateDigests ofState = new StateDigests(state);
-        ofState.ignoreSharing(true);
+        ofState.ignoreSharing(FormatFeature.DIGESTS_WITHOUT_SHARING.isOn(state.formatLevel()));
         Map<String, byte[]> digests = ofState.capture().digests();
         List<ReplicatedField> fields = new ArrayList<>();
         for (ReplicatedBean bean : catalog.beans()) {
