@@ -219,6 +219,16 @@ class EditedBeanTests {
     }
 
     @Test
+    void untouchedFieldWithEqualObjectsCanBeDroppedAfterAKill() throws IOException {
+        start(Inventories.WithEmptyShelves.class).add("ink", 1);
+        stop();
+        addPens(start(Inventories.WithEmptyShelves.class));
+        kill();
+
+        assertThat(start(Original.class).available("pen")).isEqualTo(505);
+    }
+
+    @Test
     void dataIsDroppedOnlyByItsExactName() {
         addPens(start(Original.class));
         stop();

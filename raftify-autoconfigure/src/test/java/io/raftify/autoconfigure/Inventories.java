@@ -5,7 +5,9 @@ import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.StoredMap;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +66,15 @@ final class Inventories {
         Map<String, Integer> stock() {
             return stock;
         }
+    }
+
+    static class Shelf {
+        final List<String> items = new ArrayList<>();
+    }
+
+    static class WithEmptyShelves extends Original {
+        @ReplicatedState
+        Shelf[] shelves = {new Shelf(), new Shelf()};
     }
 
     static class Stored extends Inventory {

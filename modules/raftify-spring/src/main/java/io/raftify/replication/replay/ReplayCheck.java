@@ -270,10 +270,9 @@ public final class ReplayCheck {
         if (expected == null || (index != digests.lastKey() && !narrowing.isAvailable())) {
             return null;
         }
-        Map<String, Long> actual = new HashMap<>();
-        narrowing.spend(() -> state.capture()
-                .digests()
-                .forEach((field, digest) -> actual.put(field, StateDigests.shortened(digest))));
+        Map<String, byte[]> actual = new HashMap<>();
+        narrowing.spend(() -> actual.putAll(state.capture().digests()));
+        Set<String> untouched = state.withInitialValues(actual);
         Set<String> different = new TreeSet<>();
         Set<UnclaimedData> lost = new LinkedHashSet<>();
         unchecked.clear();
@@ -285,12 +284,12 @@ public final class ReplayCheck {
                 if (field.layout() != FieldForm.STREAMED && digest != 0 && digest != field.initial()) {
                     lost.add(new UnclaimedData(UnclaimedData.Kind.BEAN_FIELD, field.name()));
                 }
-            } else if (digest == 0 || actual.getOrDefault(now.name(), 0L) == 0) {
+            } else if (digest == 0 || StateDigests.shortened(actual.get(now.name())) == 0) {
                 unchecked.add(now.name());
-            } else if (digest.equals(actual.get(now.name()))
+            } else if (digest == StateDigests.shortened(actual.get(now.name()))
                     || (now.layout() != field.layout()
                             && digest == field.initial()
-                            && actual.getOrDefault(now.name(), 0L) == now.initial())) {
+                            && untouched.contains(now.name()))) {
                 equal.add(now.name());
             } else {
                 (now.layout() == field.layout() ? different : retyped).add(now.name());

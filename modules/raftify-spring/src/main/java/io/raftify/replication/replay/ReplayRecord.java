@@ -4,6 +4,7 @@ import io.raftify.internal.DataLayout;
 import io.raftify.node.CommittedCommand;
 import io.raftify.replication.divergence.CpuBudget;
 import io.raftify.replication.state.CodeVersion;
+import io.raftify.replication.state.FieldForm;
 import io.raftify.replication.state.StateDigests;
 import io.raftify.replication.wire.CommandOutcome;
 import java.io.FileOutputStream;
@@ -55,7 +56,6 @@ public final class ReplayRecord implements AutoCloseable {
 
     private final Path directory;
     private final LongConsumer beforeClear;
-    private final CodeVersion version;
     private final CpuBudget writes = new CpuBudget();
     private final ByteBuffer batch;
 
@@ -65,6 +65,7 @@ public final class ReplayRecord implements AutoCloseable {
     /** A stream, because an interrupt would close a channel. */
     private @Nullable FileOutputStream out;
 
+    private CodeVersion version;
     private long number;
     private long fileBytes;
     private long lastIndex;
@@ -215,6 +216,23 @@ public final class ReplayRecord implements AutoCloseable {
     public synchronized void flushWithinBudget() {
         if (batch.position() > 0 && writes.isAvailable()) {
             writes.spend(this::flush);
+        }
+    }
+
+    /**
+     * Takes these as the digests of the initial values of their fields. A format level can change a digest. A new file then begins, because
+     * its header has them.
+     */
+    synchronized void describeInitialValues(Map<String, byte[]> digests) {
+        List<FieldForm> fields = version.fields().stream()
+                .map(field -> digests.containsKey(field.name())
+                        ? field.withInitial(StateDigests.shortened(digests.get(field.name())))
+                        : field)
+                .toList();
+        if (!fields.equals(version.fields())) {
+            flush();
+            closeFile();
+            version = new CodeVersion(version.fingerprint(), fields, version.build());
         }
     }
 

@@ -15,6 +15,11 @@ public record FieldForm(String name, List<String> formerly, long layout, long in
     /** The layout of streamed state, whose digest is the application's own. */
     public static final long STREAMED = 0;
 
+    /** The same field with another digest of its initial value. */
+    public FieldForm withInitial(long digest) {
+        return new FieldForm(name, formerly, layout, digest);
+    }
+
     /** Whether the two are one field, in versions before and after a declared rename. */
     public boolean isRenameOf(FieldForm other) {
         return formerly.contains(other.name)
