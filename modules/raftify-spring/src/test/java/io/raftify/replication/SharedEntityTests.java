@@ -53,6 +53,7 @@ class SharedEntityTests {
                     static final List<Account> SYSTEM = List.of(new Account("tax"));
                     static final List<String> NO_TAGS = List.of();
                     static final int[] START = {1, 2};
+                    static final Set<java.time.DayOfWeek> WEEKEND = EnumSet.of(java.time.DayOfWeek.SUNDAY);
                     final Account suspense = new Account("suspense");
                     @Autowired Settings settings;
                     @ReplicatedState final Map<String, Account> accounts = new TreeMap<>();
@@ -61,6 +62,7 @@ class SharedEntityTests {
                     @ReplicatedState List<Account> touched = new ArrayList<>();
                     @ReplicatedState Account current;
                     @ReplicatedState int[] board = {};
+                    @ReplicatedState Set<java.time.DayOfWeek> days = Set.of();
                     @ReplicatedState Account[] seats = new Account[1];
                     @ReplicatedCommand("credit") public void credit(String id) {
                         Account account = accounts.get(id); account.balance = account.balance.plus(1); account.touch();
@@ -87,7 +89,8 @@ class SharedEntityTests {
                 "accounts.replace(\"fees\", FEES);",
                 "accounts.merge(\"fees\", FEES, (old, given) -> old);",
                 "seats[0] = suspense; seats[0].touch();",
-                "board = START; board[0]++;"
+                "board = START; board[0]++;",
+                "days = WEEKEND; days.add(java.time.DayOfWeek.FRIDAY);"
             })
     void sharedObjectIsRefused(String code) throws IOException {
         assertRefused(bank(code), "uses an object of a field outside the state");

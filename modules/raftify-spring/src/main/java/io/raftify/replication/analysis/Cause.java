@@ -146,6 +146,11 @@ enum Cause {
             "uses an object of a field outside the state as a part of the state",
             "a command can change it there. A rollback can miss that change, and a restart separates the field from the state.",
             "Use a new object, for example from a factory method, or make the class immutable."),
+    COMPARED_ELEMENT(
+            Kind.IDENTITY,
+            "stores an object of a field outside the state, and the code compares such objects",
+            "a restart turns the stored object into a copy that does not equal the original.",
+            "Make the class a record or an enum, or give it an equals method."),
     SUBCLASS_FIELD(
             Kind.UNREPLICATED,
             "changes a field of a subclass of a collection",

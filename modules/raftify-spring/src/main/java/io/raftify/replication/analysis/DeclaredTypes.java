@@ -8,7 +8,6 @@ import io.raftify.asm.tree.LdcInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
-import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,17 +36,18 @@ final class DeclaredTypes {
         } else if (source instanceof Call call && call.is(GETS_ELEMENT)) {
             container = call.arguments().stream().limit(1);
         }
-        return reach.fields(container.flatMap(reach::sources)).map(DeclaredTypes::elementOf);
+        return reach.fields(container.flatMap(reach::sources))
+                .map(field -> elementOf(ResolvableType.forField(field)).toClass());
     }
 
-    private static Class<?> elementOf(Field field) {
-        ResolvableType type = ResolvableType.forField(field);
+    /** The elements of a map are its values. */
+    static ResolvableType elementOf(ResolvableType type) {
         if (type.isArray()) {
-            return type.getComponentType().toClass();
+            return type.getComponentType();
         }
-        return Map.class.isAssignableFrom(field.getType())
-                ? type.asMap().getGeneric(1).toClass()
-                : type.asCollection().getGeneric(0).toClass();
+        return Map.class.isAssignableFrom(type.toClass())
+                ? type.asMap().getGeneric(1)
+                : type.asCollection().getGeneric(0);
     }
 
     private static Stream<Class<?>> named(Reach reach, Site source) {

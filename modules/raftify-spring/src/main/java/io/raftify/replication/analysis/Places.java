@@ -3,12 +3,13 @@ package io.raftify.replication.analysis;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
 
 /** Finds the fields through which the code can have reached an object. */
 @NullMarked
@@ -19,6 +20,20 @@ record Places(Reach reach) {
 
         Place followedBy(List<String> more) {
             return new Place(field, Stream.concat(path.stream(), more.stream()).toList());
+        }
+
+        /** The declared class of the objects here. */
+        Class<?> type() {
+            ResolvableType type = ResolvableType.forField(field);
+            for (String part : path) {
+                type = part.equals(Ownership.ELEMENT) ? DeclaredTypes.elementOf(type) : fieldOf(type, part);
+            }
+            return type.toClass();
+        }
+
+        private static ResolvableType fieldOf(ResolvableType owner, String name) {
+            Field field = ReflectionUtils.findField(owner.toClass(), name);
+            return field == null ? ResolvableType.NONE : ResolvableType.forField(field, owner);
         }
 
         /** Whether an object here is the one at the other place, or a part of it. */
@@ -73,7 +88,7 @@ record Places(Reach reach) {
     }
 
     private boolean isRoot(Field field) {
-        return Modifier.isStatic(field.getModifiers())
+        return WriteRule.isGlobal(field)
                 || reach.state().isOfABean(field)
                 || (reach.isLongLived(field) && !reach.state().isStored(field));
     }

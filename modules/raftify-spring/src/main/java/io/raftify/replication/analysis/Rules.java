@@ -62,7 +62,7 @@ final class Rules {
         queries.sites().forEach(new MisplacedMarks(queries, inQueries)::check);
         commands.sites().forEach(new SubclassFieldRule(commands, inCommands)::check);
         commands.calls().forEach(new StoredMapRule(inCommands)::check);
-        commands.sites().forEach(new SharedEntityRule(commands, inCommands)::check);
+        commands.sites().forEach(new SharedEntityRule(commands, queries, inCommands)::check);
         AliasRule aliases = new AliasRule(commands.state().marked());
         commands.sites().forEach(site -> aliases.check(commands, site, inCommands));
         queries.sites().forEach(site -> aliases.check(queries, site, inQueries));

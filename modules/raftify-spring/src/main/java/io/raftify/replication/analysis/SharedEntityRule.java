@@ -6,6 +6,7 @@ import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Places.Place;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -17,8 +18,8 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Finds a command that stores the object of a constant or of another unreplicated field at a place where commands change objects. A
- * rollback does not start from that field, and a snapshot separates the two.
+ * Finds a command that stores the object of a constant or of another unreplicated field, if the code changes or compares such objects.
+ * A rollback does not start from that field, and a snapshot separates the two.
  */
 @NullMarked
 final class SharedEntityRule {
@@ -27,7 +28,7 @@ final class SharedEntityRule {
     private static final Pattern STORES =
             Pattern.compile("java/util/\\S+ (add|put|offer|push|set|compute|merge|replace\\()");
     private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile(
-            "java/util/(\\w+ (of|copyOf)|Collections (empty|singleton|unmodifiable))|com/google/common/collect/Immutable"
+            "java/util/((List|Set|Map) (of|copyOf)|Collections (empty|singleton|unmodifiable))|com/google/common/collect/Immutable"
                     + "|kotlin/collections/\\w+ (empty|listOf|setOf|mapOf)");
 
     private final Reach commands;
@@ -37,8 +38,12 @@ final class SharedEntityRule {
     /** Most applications store no such object, and then do not need these. */
     private final Supplier<Set<Place>> changed = SingletonSupplier.of(this::findChangedPlaces);
 
-    SharedEntityRule(Reach commands, Findings findings) {
+    private final Supplier<Set<Class<?>>> compared;
+
+    SharedEntityRule(Reach commands, Reach queries, Findings findings) {
         this.commands = commands;
+        this.compared = SingletonSupplier.of(
+                () -> Stream.of(commands, queries).flatMap(ComparedClasses::in).collect(Collectors.toSet()));
         this.findings = findings;
         this.places = new Places(commands);
     }
@@ -75,11 +80,23 @@ final class SharedEntityRule {
     private void checkStore(Site site, SourceValue value, Supplier<Stream<Place>> targets) {
         boolean storesOnlyElements = site instanceof Call call && call.name().endsWith("All");
         for (List<String> part : storesOnlyElements ? List.of(ELEMENT) : List.of(List.<String>of(), ELEMENT)) {
-            places.of(value, part, true).stream()
-                    .filter(this::isShared)
-                    .filter(origin -> targets.get().anyMatch(target -> isChanged(target.followedBy(part), origin)))
-                    .forEach(origin -> report(site, origin));
+            for (Place origin : places.of(value, part, true)) {
+                if (isShared(origin) && targets.get().anyMatch(target -> isChanged(target.followedBy(part), origin))) {
+                    report(site, origin);
+                } else if (isCompared(origin) && targets.get().findAny().isPresent()) {
+                    String type = origin.type().getSimpleName();
+                    findings.add(Cause.COMPARED_ELEMENT, site, type + " of " + WriteRule.nameOf(origin.field()));
+                }
+            }
         }
+    }
+
+    /** {@link ConstantRule} judges the object that a static field holds directly. */
+    private boolean isCompared(Place origin) {
+        return places.isOutsideState(origin.field())
+                && !(Modifier.isStatic(origin.field().getModifiers())
+                        && origin.path().isEmpty())
+                && compared.get().contains(origin.type());
     }
 
     /** {@link WriteRule} finds the writes that reach an unreplicated field in any other way. */

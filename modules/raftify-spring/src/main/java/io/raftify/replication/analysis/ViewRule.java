@@ -169,7 +169,7 @@ record ViewRule(Reach reach) {
         Site site = step.site();
         if (site instanceof Call call) {
             if (call.is(CREATES_UNMODIFIABLE) || call.is(Views.OF_ARGUMENTS)) {
-                return false;
+                return call.name().equals("asList");
             }
             if (!call.isLater() && (call.is(Views.OF_RECEIVER) || call.is(COLLECTS))) {
                 trace.add(call.is(COLLECTS) ? call.arguments().getLast() : call.receiver(), List.of(), step.calls());

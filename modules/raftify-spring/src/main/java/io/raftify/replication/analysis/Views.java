@@ -23,6 +23,7 @@ final class Views {
      */
     static final Pattern OF_ARGUMENTS = Pattern.compile(
             "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable"
+                    + "|java/util/Arrays asList"
                     + "|com/google/common/collect/(Sets (union|intersection|difference|symmetricDifference)"
                     + "|(Collections2|Lists|Maps|Sets) (filter|transform|asMap|reverse|partition))");
 

@@ -4,6 +4,7 @@ import io.raftify.annotation.Derived;
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -122,7 +123,7 @@ record WriteRule(Reach reach, Findings findings) {
             if (isNoChange(site, field)) {
                 return null;
             }
-            return site.opcode() == Opcodes.PUTSTATIC
+            return isGlobal(field)
                             || reach.state().isOfABean(field)
                             || reach.state().contains(field)
                     ? new Write(Set.of(field), false, "")
@@ -172,7 +173,12 @@ record WriteRule(Reach reach, Findings findings) {
     }
 
     private boolean isRoot(Field field) {
-        return reach.state().isOfABean(field) || isState(field);
+        return isGlobal(field) || reach.state().isOfABean(field) || isState(field);
+    }
+
+    /** Whether the field belongs to the JVM. The state holds only the name of an enum constant, and not its fields. */
+    static boolean isGlobal(Field field) {
+        return Modifier.isStatic(field.getModifiers()) || Enum.class.isAssignableFrom(field.getDeclaringClass());
     }
 
     private boolean isState(Field field) {
