@@ -57,6 +57,7 @@ class ConstantPartsTests {
                     @ReplicatedState Member member = new Member();
                     @ReplicatedState final Set<Tier> reached = new LinkedHashSet<>();
                     @ReplicatedState final List<Tier> offered = new ArrayList<>();
+                    @ReplicatedState final Map<Tier, Integer> counts = new LinkedHashMap<>();
                     @ReplicatedState String[] seats = new String[3];
                     @ReplicatedState List<String> row = new ArrayList<>();
                     @ReplicatedCommand("change") public void change(String name) { %s }
@@ -72,6 +73,8 @@ class ConstantPartsTests {
                 "if (member.tier != TIERS.getLast()) member = new Member(TIERS.getLast());",
                 "for (Tier tier : TIERS) if (!tier.equals(member.tier)) member.tier = tier;",
                 "reached.add(BY_NAME.get(name));",
+                "counts.merge(BY_NAME.get(name), 1, Integer::sum);",
+                "if (offered.getFirst() != member.tier) offered.add(BY_NAME.get(name));",
                 "if (!offered.contains(TIERS.getFirst())) offered.addAll(TIERS);",
                 "member.tier = member.tier == trial ? null : trial;"
             })
@@ -92,6 +95,8 @@ class ConstantPartsTests {
                 member.tier = TIERS.get(member.tier == null || member.tier.from > 0 ? 0 : 1);
                 offered.add(BY_NAME.get(name));
                 offered.remove(0);
+                for (Tier tier : offered) if (tier.from > 1) { offered.remove(tier); break; }
+                for (Tier tier : TIERS) if (tier != TIERS.getLast()) offered.add(tier);
                 member.plan = PLANS.get(PLANS.indexOf(member.plan) + 1);
                 member.zone = ZONES.get(ZONES.indexOf(member.zone) + 1);
                 """, "member.plan == Plan.FREE && member.tier != null"));

@@ -18,6 +18,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 @Tag("extended")
 class SharedEntityTests {
 
+    private static final String COLLECTOR = "(?<![.\\w])(toMap|toList|groupingBy|mapping)\\b";
+
     private final Path directory;
 
     SharedEntityTests(@TempDir Path directory) {
@@ -40,17 +42,20 @@ class SharedEntityTests {
                 public static class Customer extends Entity {
                     static final Customer GUEST = new Customer();
                 }
-                public static class Account extends Entity {
+                public static class Account extends Entity implements Cloneable {
                     Money balance = Money.ZERO; Customer owner; List<String> tags = new ArrayList<>();
                     Account(String id) { this.id = id; }
                     Account(Account template) { id = template.id; balance = template.balance; tags = new ArrayList<>(template.tags); }
                     List<String> getTags() { return tags; }
+                    public Account clone() { try { return (Account) super.clone(); } catch (CloneNotSupportedException e) { throw new Error(e); } }
+                    Account copy() { Account copy = clone(); copy.tags = new ArrayList<>(tags); return copy; }
                 }
                 public record Transfer(Account to) {}
                 public static class Settings { final Account template = new Account("template"); Account getTemplate() { return template; } }
                 public static class Bank {
                     static final Account FEES = new Account("fees");
                     static final List<Account> SYSTEM = List.of(new Account("tax"));
+                    static final Map<String, Account> BY_ID = Map.of("tax", new Account("tax"));
                     static final List<String> NO_TAGS = List.of();
                     static final int[] START = {1, 2};
                     static final Set<java.time.DayOfWeek> WEEKEND = EnumSet.of(java.time.DayOfWeek.SUNDAY);
@@ -60,6 +65,7 @@ class SharedEntityTests {
                     @ReplicatedState final Map<String, List<String>> notes = new TreeMap<>();
                     @ReplicatedState final List<Transfer> transfers = new ArrayList<>();
                     @ReplicatedState List<Account> touched = new ArrayList<>();
+                    @ReplicatedState Map<String, List<Account>> groups = new TreeMap<>();
                     @ReplicatedState Account current;
                     @ReplicatedState int[] board = {};
                     @ReplicatedState Set<java.time.DayOfWeek> days = Set.of();
@@ -69,7 +75,8 @@ class SharedEntityTests {
                     }
                     @ReplicatedCommand("prepare") public void prepare() { %s }
                 }
-                """.formatted(code)).context("Settings", "Bank");
+                """.formatted(code.replaceAll(COLLECTOR, "java.util.stream.Collectors.$1")))
+                .context("Settings", "Bank");
     }
 
     @ParameterizedTest
@@ -90,6 +97,17 @@ class SharedEntityTests {
                 "accounts.merge(\"fees\", FEES, (old, given) -> old);",
                 "seats[0] = suspense; seats[0].touch();",
                 "board = START; board[0]++;",
+                "accounts.putAll(SYSTEM.stream().collect(toMap(each -> each.id, each -> each)));",
+                "accounts.putAll(SYSTEM.stream().collect(toMap(each -> each.id, java.util.function.Function.identity())));",
+                "groups = SYSTEM.stream().collect(groupingBy(each -> each.id)); groups.get(\"a\").getFirst().touch();",
+                "groups = SYSTEM.stream().collect(groupingBy(each -> each.id, TreeMap::new, toList())); groups.get(\"a\").getFirst().touch();",
+                "BY_ID.forEach(accounts::put);",
+                "SYSTEM.forEach(touched::add); touched.getFirst().touch();",
+                "Map<String, Account> all = new TreeMap<>(); SYSTEM.forEach(each -> all.put(each.id, each)); accounts.putAll(all);",
+                "Collections.addAll(touched, FEES, suspense); touched.getFirst().touch();",
+                "touched = java.util.stream.Stream.concat(touched.stream(), SYSTEM.stream()).toList(); touched.getFirst().touch();",
+                "accounts.put(\"old\", Collections.max(SYSTEM, Comparator.comparing(each -> each.id)));",
+                "current = FEES.clone(); current.getTags().add(\"copied\");",
                 "days = WEEKEND; days.add(java.time.DayOfWeek.FRIDAY);"
             })
     void sharedObjectIsRefused(String code) throws IOException {
@@ -127,6 +145,23 @@ class SharedEntityTests {
                     }
                 }
                 """).context("Exchange"));
+    }
+
+    @Test
+    void collectedAndClonedCopiesAreAccepted() throws IOException {
+        assertStarts(bank("""
+                accounts.putAll(SYSTEM.stream().collect(toMap(each -> each.id, Account::new, (first, second) -> first)));
+                accounts.putAll(SYSTEM.stream().map(Account::new).collect(toMap(each -> each.id, each -> each)));
+                groups = SYSTEM.stream().collect(groupingBy(each -> each.id, TreeMap::new, mapping(Account::new, toList())));
+                groups.get("a").getFirst().touch();
+                SYSTEM.stream().map(Account::new).forEach(touched::add);
+                BY_ID.forEach((id, account) -> accounts.put(id, new Account(account)));
+                Map<String, Account> local = new TreeMap<>();
+                BY_ID.forEach(local::put);
+                touched.getFirst().touch();
+                current = FEES.copy();
+                current.getTags().add("copied");
+                """));
     }
 
     @Test

@@ -20,23 +20,41 @@ final class ComparedClasses {
             "java/util/(\\S+ (indexOf|lastIndexOf|contains\\w*|remove)|\\S*Map (get|put|merge|compute)\\w*"
                     + "|\\S*Set add)\\(Ljava/lang/Object;");
 
-    private ComparedClasses() {}
+    private final Reach reach;
+    private final Places places;
 
-    static Stream<Class<?>> in(Reach reach) {
-        return reach.sites()
-                .flatMap(site -> comparedAt(site).stream())
+    ComparedClasses(Reach reach) {
+        this.reach = reach;
+        this.places = new Places(reach);
+    }
+
+    Stream<Class<?>> find() {
+        return reach.sites().flatMap(this::comparedAt);
+    }
+
+    private Stream<Class<?>> comparedAt(Site site) {
+        if (site instanceof Call call && call.is(LOOKS_UP)) {
+            // A lookup of what a container of the state has just handed out finds that very object.
+            SourceValue sought = call.passed().getFirst();
+            return typesOf(List.of(sought)).filter(_ -> isInState(sought) != isInState(call.receiver()));
+        }
+        boolean compares = site.opcode() == Opcodes.IF_ACMPEQ
+                || site.opcode() == Opcodes.IF_ACMPNE
+                || (site instanceof Call call && call.is(COMPARES_OPERANDS));
+        return compares
+                ? typesOf(site.operands()).filter(_ -> site.operands().stream().anyMatch(this::isInState))
+                : Stream.empty();
+    }
+
+    private Stream<Class<?>> typesOf(List<SourceValue> values) {
+        return values.stream()
                 .flatMap(value -> DeclaredTypes.of(reach, value))
-                .distinct()
                 .filter(type -> reach.state().users().containsKey(type) && losesEquality(type));
     }
 
-    private static List<SourceValue> comparedAt(Site site) {
-        if (site.opcode() == Opcodes.IF_ACMPEQ || site.opcode() == Opcodes.IF_ACMPNE) {
-            return site.operands();
-        } else if (site instanceof Call call && call.is(COMPARES_OPERANDS)) {
-            return call.arguments();
-        }
-        return site instanceof Call call && call.is(LOOKS_UP) ? call.passed().subList(0, 1) : List.of();
+    private boolean isInState(SourceValue value) {
+        return places.of(value, List.of()).stream()
+                .anyMatch(place -> reach.state().isStored(place.field()));
     }
 
     /** If the class has constants of its own, a collection is likely to list those, and they keep their identity. */

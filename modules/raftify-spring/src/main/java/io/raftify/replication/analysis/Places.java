@@ -2,10 +2,12 @@ package io.raftify.replication.analysis;
 
 import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
+import io.raftify.replication.analysis.Trace.Step;
 import java.lang.reflect.Field;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.springframework.core.ResolvableType;
@@ -26,7 +28,11 @@ record Places(Reach reach) {
         Class<?> type() {
             ResolvableType type = ResolvableType.forField(field);
             for (String part : path) {
-                type = part.equals(Ownership.ELEMENT) ? DeclaredTypes.elementOf(type) : fieldOf(type, part);
+                type = switch (part) {
+                    case Ownership.ELEMENT -> DeclaredTypes.elementOf(type);
+                    case ValueFlows.KEY -> type.asMap().getGeneric(0);
+                    default -> fieldOf(type, part);
+                };
             }
             return type.toClass();
         }
@@ -45,24 +51,27 @@ record Places(Reach reach) {
         }
     }
 
-    /**
-     * The places of a part of the value, up to the first field that outlives a call.
-     *
-     * @param withDefaults whether to follow the default value of a call such as {@code getOrDefault}
-     */
-    Set<Place> of(SourceValue value, List<String> path, boolean withDefaults) {
+    /** The places of a part of the value, up to the first field that outlives a call. */
+    Set<Place> of(SourceValue value, List<String> path) {
+        return find(value, path, (trace, step) -> {
+            if (step.site() instanceof Call call && call.isLater()) {
+                trace.addResults(call, step.path(), step.calls());
+            }
+        });
+    }
+
+    /** Also includes the places from which the code can have moved the object to those. */
+    Set<Place> originsOf(SourceValue value, List<String> path, ValueFlows flows) {
+        return find(value, path, flows::addSources);
+    }
+
+    private Set<Place> find(SourceValue value, List<String> path, BiConsumer<Trace, Step> continuation) {
         Set<Place> places = new LinkedHashSet<>();
         Trace trace = new Trace(reach, new SourceValue(1));
         trace.add(value, path, List.of());
         Ownership.walk(reach, trace, this::isRoot, step -> {
             reach.fields(Stream.of(step.site())).forEach(field -> places.add(new Place(field, step.path())));
-            if (step.site() instanceof Call call) {
-                if (call.isLater()) {
-                    trace.addResults(call, step.path(), step.calls());
-                } else if (withDefaults && call.is(Ownership.HAS_FALLBACK)) {
-                    trace.add(call.passed().getLast(), step.path(), step.calls());
-                }
-            }
+            continuation.accept(trace, step);
             return true;
         });
         return places;

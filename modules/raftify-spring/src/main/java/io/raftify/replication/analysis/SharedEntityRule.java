@@ -4,6 +4,7 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Places.Place;
+import io.raftify.replication.analysis.Stores.Store;
 import io.raftify.replication.types.ValueType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -24,9 +25,10 @@ import org.springframework.util.function.SingletonSupplier;
 @NullMarked
 final class SharedEntityRule {
 
-    private static final List<String> ELEMENT = List.of(Ownership.ELEMENT);
-    private static final Pattern STORES =
-            Pattern.compile("java/util/\\S+ (add|put|offer|push|set|compute|merge|replace\\()");
+    /** The stored object itself, and the elements of a container that is stored. */
+    private static final List<List<String>> PARTS =
+            List.of(List.of(), List.of(Ownership.ELEMENT), List.of(Ownership.ELEMENT, Ownership.ELEMENT));
+
     private static final Pattern CREATES_UNMODIFIABLE = Pattern.compile(
             "java/util/((List|Set|Map) (of|copyOf)|Collections (empty|singleton|unmodifiable))|com/google/common/collect/Immutable"
                     + "|kotlin/collections/\\w+ (empty|listOf|setOf|mapOf)");
@@ -34,6 +36,8 @@ final class SharedEntityRule {
     private final Reach commands;
     private final Findings findings;
     private final Places places;
+    private final Stores stores;
+    private final ValueFlows flows;
 
     /** Most applications store no such object, and then do not need these. */
     private final Supplier<Set<Place>> changed = SingletonSupplier.of(this::findChangedPlaces);
@@ -42,48 +46,29 @@ final class SharedEntityRule {
 
     SharedEntityRule(Reach commands, Reach queries, Findings findings) {
         this.commands = commands;
-        this.compared = SingletonSupplier.of(
-                () -> Stream.of(commands, queries).flatMap(ComparedClasses::in).collect(Collectors.toSet()));
+        this.compared = SingletonSupplier.of(() -> Stream.of(commands, queries)
+                .flatMap(reach -> new ComparedClasses(reach).find())
+                .collect(Collectors.toSet()));
         this.findings = findings;
         this.places = new Places(commands);
+        this.stores = new Stores(commands, places);
+        this.flows = new ValueFlows(commands);
     }
 
     void check(Site site) {
-        if (site instanceof Call call) {
-            checkCall(call);
-        } else if (site.opcode() == Opcodes.AASTORE) {
-            checkStore(site, site.operand(0), () -> inState(site.operand(2), ELEMENT));
-        } else if (site.opcode() == Opcodes.PUTFIELD) {
-            commands.fields(Stream.of(site))
-                    .filter(field -> commands.state().isStored(field) && isMutable(field))
-                    .forEach(field -> checkStore(site, site.operand(0), () -> Stream.of(new Place(field, List.of()))));
-        }
+        stores.at(site).forEach(store -> check(site, store));
         places.changedBy(site).forEach(object -> checkDefaults(site, object));
     }
 
-    private void checkCall(Call call) {
-        if (call.isStatic() || !call.is(STORES) || call.passed().isEmpty()) {
-            return;
-        }
-        // The elements of the argument become those of the receiver, or else the argument itself does.
-        List<String> path = call.name().endsWith("All") ? List.of() : ELEMENT;
-        SourceValue value = call.passed()
-                .get(call.name().equals("merge") ? 1 : call.passed().size() - 1);
-        checkStore(call, value, () -> inState(call.receiver(), path));
-    }
-
-    private Stream<Place> inState(SourceValue container, List<String> path) {
-        return places.of(container, path, false).stream()
-                .filter(place -> commands.state().isStored(place.field()));
-    }
-
-    private void checkStore(Site site, SourceValue value, Supplier<Stream<Place>> targets) {
-        boolean storesOnlyElements = site instanceof Call call && call.name().endsWith("All");
-        for (List<String> part : storesOnlyElements ? List.of(ELEMENT) : List.of(List.<String>of(), ELEMENT)) {
-            for (Place origin : places.of(value, part, true)) {
-                if (isShared(origin) && targets.get().anyMatch(target -> isChanged(target.followedBy(part), origin))) {
+    private void check(Site site, Store store) {
+        for (List<String> part : PARTS) {
+            List<String> path =
+                    Stream.concat(store.path().stream(), part.stream()).toList();
+            for (Place origin : places.originsOf(store.value(), path, flows)) {
+                if (isShared(origin)
+                        && store.targets().get().anyMatch(target -> isChanged(target.followedBy(part), origin))) {
                     report(site, origin);
-                } else if (isCompared(origin) && targets.get().findAny().isPresent()) {
+                } else if (isCompared(origin) && store.targets().get().findAny().isPresent()) {
                     String type = origin.type().getSimpleName();
                     findings.add(Cause.COMPARED_ELEMENT, site, type + " of " + WriteRule.nameOf(origin.field()));
                 }
@@ -101,11 +86,11 @@ final class SharedEntityRule {
 
     /** {@link WriteRule} finds the writes that reach an unreplicated field in any other way. */
     private void checkDefaults(Site site, SourceValue object) {
-        List<Place> shared = places.of(object, List.of(), true).stream()
+        List<Place> shared = places.originsOf(object, List.of(), flows).stream()
                 .filter(origin -> isShared(origin) && !isUnmodifiable(origin))
                 .toList();
         if (!shared.isEmpty()) {
-            Set<Place> direct = places.of(object, List.of(), false);
+            Set<Place> direct = places.of(object, List.of());
             shared.stream().filter(origin -> !direct.contains(origin)).forEach(origin -> report(site, origin));
         }
     }
@@ -125,7 +110,9 @@ final class SharedEntityRule {
     }
 
     private boolean isChanged(Place target, Place origin) {
-        return !isUnmodifiable(origin) && changed.get().stream().anyMatch(place -> place.isWithin(target));
+        return isMutable(target.field())
+                && !isUnmodifiable(origin)
+                && changed.get().stream().anyMatch(place -> place.isWithin(target));
     }
 
     /** Code replaces such an object before it changes one. The elements of a collection are judged by themselves. */
@@ -152,7 +139,7 @@ final class SharedEntityRule {
     private Set<Place> findChangedPlaces() {
         return commands.sites()
                 .flatMap(places::changedBy)
-                .flatMap(object -> places.of(object, List.of(), false).stream())
+                .flatMap(object -> places.of(object, List.of()).stream())
                 .collect(Collectors.toSet());
     }
 }
