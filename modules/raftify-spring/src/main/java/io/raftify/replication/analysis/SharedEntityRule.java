@@ -100,7 +100,9 @@ final class SharedEntityRule {
     }
 
     private boolean isShared(Place origin) {
-        return places.isOutsideState(origin.field()) && isMutable(origin.field());
+        return places.isOutsideState(origin.field())
+                && isMutable(origin.field())
+                && !ValueType.of(origin.type()).isImmutable();
     }
 
     /** A function is passed to a collection, but is not stored in it. */
