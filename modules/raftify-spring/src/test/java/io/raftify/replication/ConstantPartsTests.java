@@ -58,6 +58,7 @@ class ConstantPartsTests {
                     @ReplicatedState final Set<Tier> reached = new LinkedHashSet<>();
                     @ReplicatedState final List<Tier> offered = new ArrayList<>();
                     @ReplicatedState final Map<Tier, Integer> counts = new LinkedHashMap<>();
+                    @ReplicatedState final Map<String, Tier> byName = new TreeMap<>();
                     @ReplicatedState String[] seats = new String[3];
                     @ReplicatedState List<String> row = new ArrayList<>();
                     @ReplicatedCommand("change") public void change(String name) { %s }
@@ -100,6 +101,15 @@ class ConstantPartsTests {
                 member.plan = PLANS.get(PLANS.indexOf(member.plan) + 1);
                 member.zone = ZONES.get(ZONES.indexOf(member.zone) + 1);
                 """, "member.plan == Plan.FREE && member.tier != null"));
+    }
+
+    @Test
+    void keysOfAConstantAreAccepted() throws IOException {
+        assertStarts(club("""
+                BY_NAME.forEach((key, tier) -> byName.put(key, new Tier(tier.from)));
+                for (String key : BY_NAME.keySet()) byName.put(key, new Tier(0));
+                row.addAll(BY_NAME.keySet());
+                """, "member.tier == byName.get(\"basic\")"));
     }
 
     @Test

@@ -68,12 +68,18 @@ final class SharedEntityRule {
                 if (isShared(origin)
                         && store.targets().get().anyMatch(target -> isChanged(target.followedBy(part), origin))) {
                     report(site, origin);
-                } else if (isCompared(origin) && store.targets().get().findAny().isPresent()) {
+                } else if (isCompared(origin)
+                        && store.targets().get().anyMatch(target -> fits(origin, target.followedBy(part)))) {
                     String type = origin.type().getSimpleName();
                     findings.add(Cause.COMPARED_ELEMENT, site, type + " of " + WriteRule.nameOf(origin.field()));
                 }
             }
         }
+    }
+
+    /** A trace can take the keys of a map for its values. */
+    private static boolean fits(Place origin, Place target) {
+        return target.type().isAssignableFrom(origin.type());
     }
 
     /** {@link ConstantRule} judges the object that a static field holds directly. */
