@@ -46,14 +46,12 @@ final class BulkJob {
                 end(State.FAILED);
             }
         });
-        boolean returned = false;
         try {
             step.run();
-            returned = true;
-        } finally {
-            if (!returned) {
-                end(State.FAILED);
-            }
+        } catch (Throwable thrown) {
+            BulkStep.failed(thrown);
+            end(State.FAILED);
+            throw thrown;
         }
     }
 

@@ -40,7 +40,7 @@ public interface StreamedState {
     /**
      * Fixes the state as it is now. Called on the bean itself while no command runs, and all wait until it returns: make it
      * quick, and leave the writing to what is returned. That is called at most once, usually on another thread, while further
-     * commands change the bean.
+     * commands change the bean. So it may refer to no object that a command can change: copy the mutable elements of a collection too.
      */
     StateSnapshot snapshot();
 

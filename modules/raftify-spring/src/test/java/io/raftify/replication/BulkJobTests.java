@@ -26,6 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.util.Assert;
 
 /** The steps of {@link BulkChange} and {@link BulkImport}, driven by commands instead of timers. */
 @NullMarked
@@ -80,6 +81,31 @@ class BulkJobTests {
                 }
                 return text + "!";
             });
+        }
+
+        @ReplicatedCommand("texts.append-or-report")
+        public String appendOrReport(int failAt) {
+            try {
+                return "more: "
+                        + change.forEach(texts, (key, text) -> {
+                            texts.put(key, text + "!");
+                            Assert.isTrue(key != failAt, "refused");
+                        });
+            } catch (IllegalArgumentException refused) {
+                return "failed";
+            }
+        }
+
+        @ReplicatedCommand("texts.load-or-report")
+        public BulkProgress loadOrReport(Batch<Item> batch) {
+            try {
+                return load.accept(batch, item -> {
+                    texts.merge(item.key(), "x", String::concat);
+                    Assert.isTrue(item.length() > 0, "refused");
+                });
+            } catch (IllegalArgumentException refused) {
+                return load.progress();
+            }
         }
 
         @ReplicatedCommand(value = "texts.remove", atomic = true)
@@ -148,6 +174,48 @@ class BulkJobTests {
             texts.start("first");
             appendToAll(texts);
             assertThat(texts.lengths()).hasSize(2_500).containsOnly(2);
+        });
+    }
+
+    @Test
+    void failedStepIsUndoneEvenIfItsCommandCatchesTheException() {
+        context(Texts.class).run(context -> {
+            Texts texts = context.getBean(Texts.class);
+            BulkImport.send("load", items(4, 1), texts::load);
+            texts.start("first");
+
+            assertThatIllegalArgumentException().isThrownBy(() -> texts.appendOrReport(2));
+
+            assertThat(texts.progress()).isEqualTo(new BulkProgress("first", State.FAILED, 0));
+            texts.start("first");
+            assertThat(texts.appendOrReport(-1)).isEqualTo("more: false");
+            assertThat(texts.lengths()).containsExactly(2, 2, 2, 2);
+        });
+    }
+
+    @Test
+    void failedBatchIsUndoneEvenIfItsCommandCatchesTheException() {
+        context(Texts.class).run(context -> {
+            Texts texts = context.getBean(Texts.class);
+            texts.loadOrReport(new Batch<>("load", 0, List.of(), false));
+            Batch<Item> faulty = new Batch<>("load", 0, List.of(new Item(0, 1), new Item(1, 0)), true);
+
+            assertThatIllegalArgumentException().isThrownBy(() -> texts.loadOrReport(faulty));
+
+            BulkImport.send("load", items(2, 1), texts::loadOrReport);
+            assertThat(texts.lengths()).containsExactly(1, 1);
+        });
+    }
+
+    @Test
+    void commandBelowLevelFiveCanStillCatchTheExceptionOfAStep() {
+        run((texts, node) -> {
+            BulkImport.send("load", items(4, 1), texts::load);
+            texts.start("first");
+
+            assertThat(texts.appendOrReport(2)).isEqualTo("failed");
+
+            assertThat(texts.lengths()).containsExactly(2, 2, 2, 1);
         });
     }
 

@@ -29,6 +29,18 @@ public final class BulkStep {
         }
     }
 
+    /**
+     * Reports the exception of a step. From format level 5 on, it fails an atomic command even if that command catches it.
+     *
+     * @since 0.1.0
+     */
+    public static void failed(Throwable thrown) {
+        WriteBudget running = WriteBudget.current();
+        if (running != null) {
+            running.stepFailure = thrown;
+        }
+    }
+
     /** Always true for the first entry. Everything that the command has written counts, in any map. */
     public boolean hasRoom() {
         long written = budget == null ? 0 : budget.bytes();

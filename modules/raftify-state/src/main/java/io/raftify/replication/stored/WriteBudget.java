@@ -61,6 +61,8 @@ public final class WriteBudget implements AutoCloseable {
     /** What the steps of bulk jobs do if the command is rolled back. */
     final List<Runnable> afterRollback = new ArrayList<>();
 
+    @Nullable Throwable stepFailure;
+
     private final String command;
     private final ValueSize sizes;
 
@@ -124,6 +126,15 @@ public final class WriteBudget implements AutoCloseable {
     /** Why the command is rejected, even if it caught the exception; null if it is not. */
     public @Nullable String rejection() {
         return rejection;
+    }
+
+    /**
+     * The latest exception of a bulk job's step; null if no step has failed.
+     *
+     * @since 0.1.0
+     */
+    public @Nullable Throwable stepFailure() {
+        return stepFailure;
     }
 
     public boolean hasWrites() {
