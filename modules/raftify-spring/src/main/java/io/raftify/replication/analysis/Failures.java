@@ -12,6 +12,7 @@ import io.raftify.replication.analysis.CallGraph.Signature;
 import io.raftify.replication.analysis.Summary.Failure;
 import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.Walk;
+import io.raftify.replication.stored.RangeMap;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
@@ -72,6 +74,8 @@ final class Failures {
     private static final Pattern UNBOXES = Pattern.compile("java/lang/\\w+ \\w+Value\\(\\)");
     private static final Pattern USES_COLLECTION = Pattern.compile(
             "java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Map\\$Entry|Queue|Deque|Iterator|Optional) ");
+
+    private static final Pattern INSERTS = Pattern.compile("java/util/\\S+ (add|push|put|merge|compute|replace)");
 
     private final Reach reach;
     private final Map<Signature, List<Failure>> accidents = new HashMap<>();
@@ -206,7 +210,17 @@ final class Failures {
                 failures = failures.or(Summary.failing(failure, call));
             }
         }
-        return failures;
+        return mayRefuseWrite(call)
+                ? failures.or(Summary.failing(new Failure(RuntimeException.class, false, false, false), call))
+                : failures;
+    }
+
+    /** A stored map can refuse an entry, and a blocking queue can be full. The interface through which the code calls them hides that. */
+    private boolean mayRefuseWrite(Call call) {
+        return call.is(INSERTS)
+                && Trace.fields(reach, call.receiver(), _ -> false)
+                        .flatMap(field -> reach.state().marked().getOrDefault(field, List.of()).stream())
+                        .anyMatch(value -> value instanceof RangeMap<?, ?> || value instanceof BlockingQueue<?>);
     }
 
     /** A library may throw the exception that a lambda supplies to it, as {@code Errors.failOnError} does. */

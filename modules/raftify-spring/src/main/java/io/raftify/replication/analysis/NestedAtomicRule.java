@@ -4,6 +4,7 @@ import io.raftify.annotation.Deterministic;
 import io.raftify.asm.Type;
 import io.raftify.asm.tree.FieldInsnNode;
 import io.raftify.asm.tree.VarInsnNode;
+import io.raftify.asm.tree.analysis.SourceValue;
 import io.raftify.replication.analysis.Application.Atomicity;
 import io.raftify.replication.analysis.CallGraph.Node;
 import io.raftify.replication.analysis.CommandPaths.Step;
@@ -160,21 +161,20 @@ final class NestedAtomicRule {
         if (half.isPresent() && summary.failuresOnPurpose().anyMatch(failure -> isTaken(failure, caught))) {
             return half.map(reason -> new Mistake(Cause.CAUGHT_AFTER_WRITE, call, reason));
         }
-        Optional<Lines> accident = summary.find(ending ->
-                ending.written() == Written.STATE && ending.failure() != null && isTaken(ending.failure(), caught));
+        Optional<String> accident = summary.find(ending -> ending.written() == Written.STATE
+                        && ending.failure() != null
+                        && isTaken(ending.failure(), caught))
+                .map(lines -> "it can write at " + Lines.placeOf(lines.write()) + " and then throw at "
+                        + Lines.placeOf(lines.failure()));
         if (accident.isPresent() && isOnThis(call, inner)) {
-            return accident.map(lines -> new Mistake(
-                    Cause.CAUGHT_ON_THIS,
-                    call,
-                    "it can write at " + Lines.placeOf(lines.write()) + " and then throw at "
-                            + Lines.placeOf(lines.failure())));
+            return accident.map(reason -> new Mistake(Cause.CAUGHT_ON_THIS, call, reason));
         }
         boolean outerKeeps = outer.atomicity() == Atomicity.KEEPS;
         if (outerKeeps == (inner.atomicity() == Atomicity.KEEPS)) {
             return Optional.empty();
         }
         return outerKeeps
-                ? half.map(reason -> new Mistake(Cause.NESTED_ATOMIC, call, reason))
+                ? half.or(() -> accident).map(reason -> new Mistake(Cause.NESTED_ATOMIC, call, reason))
                 : summary.write()
                         .map(lines -> new Mistake(
                                 Cause.NESTED_KEEPING, call, "it can write at " + Lines.placeOf(lines.write())));
@@ -187,18 +187,35 @@ final class NestedAtomicRule {
                         || taken.getPackageName().equals("java.util.concurrent"));
     }
 
-    /** A proxy comes from a field or a lookup. A lambda or an inner class has {@code this} as an argument or in a generated field. */
+    /** Whether the receiver can be the bean itself instead of its proxy, also in a helper that was given {@code this}. */
     private boolean isOnThis(Site site, Command inner) {
-        String caller = site.code().owner().name + "$";
-        boolean inBean = Classes.withSupertypes(inner.bean())
-                .anyMatch(type -> caller.startsWith(Type.getInternalName(type) + "$"));
-        return inBean
-                && site instanceof Call call
+        return site instanceof Call call
                 && !call.arguments().isEmpty()
+                && (isLocalInBean(call, inner)
+                        || new Trace(reach, call.receiver())
+                                .origins(_ -> false).stream()
+                                        .anyMatch(origin -> isInBean(origin, inner) && isThis(origin)));
+    }
+
+    private static boolean isThis(Site origin) {
+        return origin.code().isThis(new SourceValue(1, origin.instruction()));
+    }
+
+    /** A proxy comes from a field or a lookup. A lambda or an inner class has {@code this} as an argument or in a generated field. */
+    private boolean isLocalInBean(Call call, Command inner) {
+        String caller = call.code().owner().name + "$";
+        return Classes.withSupertypes(inner.bean())
+                        .anyMatch(type -> caller.startsWith(Type.getInternalName(type) + "$"))
                 && reach.sources(call.arguments().get(0))
                         .allMatch(source -> source.instruction() instanceof VarInsnNode
                                 || (source.instruction() instanceof FieldInsnNode field
                                         && field.name.startsWith("this$")));
+    }
+
+    private static boolean isInBean(Site site, Command inner) {
+        return Classes.withSupertypes(inner.bean())
+                .map(Type::getInternalName)
+                .anyMatch(site.code().owner().name::equals);
     }
 
     private List<Command> commandsAt(Step step) {
