@@ -33,7 +33,23 @@ class UnobservedCatchTests {
                     void run() { try { bank.pay("a"); } catch (RuntimeException skipped) {} }
                     static void all(Bank bank) { try { bank.pay("a"); } catch (RuntimeException skipped) {} }
                 }
+                public static class Seats extends ArrayList<String> {
+                    @Override public boolean add(String name) { if (size() > 9) throw new Unknown(); return super.add(name); }
+                }
                 public static class Bank {
+                    @ReplicatedState final List<String> seats = new Seats();
+                    @ReplicatedState final java.util.concurrent.atomic.AtomicLong stock = new java.util.concurrent.atomic.AtomicLong();
+                    @ReplicatedState final NavigableMap<Long, String> slots = new TreeMap<>();
+                    @ReplicatedState final Queue<String> jobs = new java.util.concurrent.LinkedBlockingQueue<>();
+                    @ReplicatedCommand("seat") public void seat(String name) { total--; seats.add(name); }
+                    @ReplicatedCommand("seat-first") public void seatFirst(String name) { seats.add(name); total--; }
+                    @ReplicatedCommand("buy") public void buy() { total--; stock.updateAndGet(Bank::take); }
+                    @ReplicatedCommand("buy-first") public void buyFirst() { stock.updateAndGet(Bank::take); total--; }
+                    @ReplicatedCommand("stock") public void stock(long more) { total--; stock.accumulateAndGet(more, Math::addExact); }
+                    @ReplicatedCommand("free") public void free(long from, long to) { total--; slots.subMap(from, to).clear(); }
+                    @ReplicatedCommand("parse") public void parse(String line) { long fee = Long.parseLong(line); total -= fee; notes.put(line, line); }
+                    @ReplicatedCommand("job") public void job(String name) { if (name.isEmpty()) throw new IllegalStateException(); total--; jobs.add(name); }
+                    private static long take(long left) { if (left < 1) throw new Unknown(); return left - 1; }
                     @ReplicatedState long total;
                     @ReplicatedState final Map<String, Long> balances = new TreeMap<>();
                     @ReplicatedState final Map<String, String> notes = StoredMap.create();
@@ -62,11 +78,29 @@ class UnobservedCatchTests {
                 "new Payroll(this).run();",
                 "Payroll.all(this);",
                 "try { self().pay(\"a\"); } catch (RuntimeException skipped) {}",
+                "try { stock(1); } catch (ArithmeticException overflow) {}",
+                "try { free(5, 1); } catch (IllegalArgumentException reversed) {}",
                 "try { note(\"a\"); } catch (IllegalArgumentException tooLong) {}",
                 "try { queue(\"a\"); } catch (IllegalStateException full) {}"
             })
     void catchAroundACallOnThisIsRefused(String code) throws IOException {
         assertRefused(bank(code, ""), ON_THIS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"buy();", "seat(\"a\");"})
+    void catchOfWhatACallbackOrAnOwnCollectionThrowsAfterAWriteIsRefused(String call) throws IOException {
+        assertRefused(bank("try { " + call + " } catch (Unknown skipped) {}", ""), "can fail after a write");
+    }
+
+    @Test
+    void catchOfWhatIsThrownBeforeTheFirstWriteIsAccepted() throws IOException {
+        assertStarts(bank("""
+                try { buyFirst(); } catch (Unknown soldOut) {}
+                try { seatFirst("a"); } catch (Unknown full) {}
+                try { parse("a"); } catch (NumberFormatException skipped) {}
+                try { job("a"); } catch (IllegalStateException empty) {}
+                """, ""));
     }
 
     @Test

@@ -59,11 +59,15 @@ final class Failures {
     private static final Pattern FAILS_FUTURE = Pattern.compile(
             "java/util/concurrent/CompletableFuture (failedFuture|failedStage|completeExceptionally)\\(|reactor/core/publisher/Mono error\\(");
 
+    /** Matches the methods of an atomic holder that run a callback. Only that callback can fail. */
+    static final String UPDATES_BY_FUNCTION = "(update|accumulate)AndGet|getAnd(Update|Accumulate)";
+
     private static final Pattern CANNOT_FAIL =
             Pattern.compile("\\S+ (size|isEmpty|hasNext|isPresent|iterator|clear)\\(\\)"
                     + "|java/lang/(Object <init>|Record <init>|StringBuilder |String valueOf|invoke/StringConcatFactory |Math (min|max|abs)\\()"
                     + "|java/lang/\\w+ valueOf\\([ZBCSIJFD]\\)|java/\\S+ <init>\\(\\)|\\S+(Exception|Error) <init>"
-                    + "|java/util/(Optional (ofNullable|empty)|concurrent/CompletableFuture completed|concurrent/atomic/)"
+                    + "|java/util/(Optional (ofNullable|empty)|concurrent/CompletableFuture completed)"
+                    + "|java/util/concurrent/atomic/\\w+ (?!" + UPDATES_BY_FUNCTION + ")"
                     + "|\\S+/(Log|Logger) |io/raftify/annotation/CommandContext (time|index|term|commandId|proposer)"
                     + "|kotlin/(jvm/internal/Intrinsics |ResultKt |coroutines/)");
 
@@ -75,6 +79,7 @@ final class Failures {
     private static final Pattern USES_COLLECTION = Pattern.compile(
             "java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Map\\$Entry|Queue|Deque|Iterator|Optional) ");
 
+    private static final Pattern TAKES_RANGE = Pattern.compile("java/util/\\S+ sub(Map|Set|List)\\(");
     private static final Pattern INSERTS = Pattern.compile("java/util/\\S+ (add|push|put|merge|compute|replace)");
 
     private final Reach reach;
@@ -210,17 +215,27 @@ final class Failures {
                 failures = failures.or(Summary.failing(failure, call));
             }
         }
-        return mayRefuseWrite(call)
-                ? failures.or(Summary.failing(new Failure(RuntimeException.class, false, false, false), call))
-                : failures;
+        return refusalsOf(call)
+                .map(type -> Summary.failing(accident(type), call))
+                .reduce(failures, Summary::or);
     }
 
-    /** A stored map can refuse an entry, and a blocking queue can be full. The interface through which the code calls them hides that. */
-    private boolean mayRefuseWrite(Call call) {
-        return call.is(INSERTS)
-                && Trace.fields(reach, call.receiver(), _ -> false)
-                        .flatMap(field -> reach.state().marked().getOrDefault(field, List.of()).stream())
-                        .anyMatch(value -> value instanceof RangeMap<?, ?> || value instanceof BlockingQueue<?>);
+    /** The exceptions with which a collection refuses a range or an element. The interface through which the code calls it can hide that. */
+    private Stream<Class<?>> refusalsOf(Call call) {
+        if (call.is(TAKES_RANGE)) {
+            return Stream.of(IllegalArgumentException.class);
+        } else if (!call.is(INSERTS)) {
+            return Stream.empty();
+        }
+        return Trace.fields(reach, call.receiver(), _ -> false)
+                .flatMap(field -> reach.state().marked().getOrDefault(field, List.of()).stream())
+                .flatMap(value -> switch (value) {
+                    case RangeMap<?, ?> _ -> Stream.of(IllegalArgumentException.class);
+                    case BlockingQueue<?> queue
+                    when (long) queue.size() + queue.remainingCapacity() < Integer.MAX_VALUE ->
+                        Stream.of(IllegalStateException.class);
+                    default -> Stream.empty();
+                });
     }
 
     /** A library may throw the exception that a lambda supplies to it, as {@code Errors.failOnError} does. */
@@ -257,7 +272,7 @@ final class Failures {
     }
 
     private static List<Failure> accidentsOf(Call call, Signature called) {
-        if (isHarmless(call)) {
+        if (isHarmless(call) || call.name().matches(UPDATES_BY_FUNCTION)) {
             return List.of();
         }
         if (call.is(CALCULATES)) {

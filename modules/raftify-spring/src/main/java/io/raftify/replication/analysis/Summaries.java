@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +43,11 @@ final class Summaries {
     private static final int MAX_ROUNDS = 6;
 
     /** These methods run at most one of their callbacks, and that one once. */
-    private static final Pattern RUNS_ONCE = Pattern.compile(
-            "java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
+    private static final Pattern RUNS_ONCE =
+            Pattern.compile("java/util/(Optional\\w*|Objects|concurrent/Completi?\\w+) "
                     + "|reactor/core/publisher/Mono |kotlin/(LazyKt|jdk7/|io/Closeable)|kotlinx/coroutines/"
-                    + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|updateAndGet|getAndUpdate|add|put|<init>)\\(");
+                    + "|org/springframework/transaction/|\\S+ (compute\\w*|merge|" + Failures.UPDATES_BY_FUNCTION
+                    + "|add|put|<init>)\\(");
 
     /** The result of these methods runs their callbacks whenever it is read, so a failure can follow any later write. */
     private static final Pattern RUNS_LATER =
@@ -291,10 +293,26 @@ final class Summaries {
 
     private List<Body> bodiesOf(Call call, Invocation current) {
         Signature called = reach.signature(call);
-        if (called == null || (call.owner().startsWith("java/") && call.is(COMMON_TYPE))) {
+        if (called == null) {
             return List.of();
+        } else if (call.is(COMMON_TYPE)) {
+            return ownCollectionsAt(call)
+                    .flatMap(type -> bodiesOf(called, type).stream()
+                            .filter(body -> body.owner().isAssignableFrom(type)))
+                    .toList();
         }
-        Class<?> receiver = receiverOf(call, current);
+        return bodiesOf(called, receiverOf(call, current));
+    }
+
+    /** The application's classes with which the replicated field begins that the call names directly as its receiver. */
+    private Stream<Class<?>> ownCollectionsAt(Call call) {
+        return reach.fields(reach.sources(call.receiver()))
+                .flatMap(field -> reach.state().marked().getOrDefault(field, List.of()).stream())
+                .<Class<?>>map(Object::getClass)
+                .filter(type -> reach.applicationCode().contains(type));
+    }
+
+    private List<Body> bodiesOf(Signature called, Class<?> receiver) {
         List<Body> bodies = reach.successors(called)
                 .filter(Body.class::isInstance)
                 .map(Body.class::cast)
