@@ -4,11 +4,13 @@ import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.ClassFiles;
 import io.raftify.replication.bytecode.LibraryCode;
+import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.containers.Contents;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.undo.BeanRoot.Use;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -139,7 +141,17 @@ final class UsedStateSearch extends CommandReach {
         if (values.hasOpenStoredValues()) {
             throw new UnknownReachException(name + " can store objects of any class");
         }
+        subclassesOfConcreteClassesIn(values).forEach(values::add);
         super.instantiate(values, name);
+    }
+
+    /** No snapshot can store their objects, but an earlier command can have put one into the state. */
+    private static List<ResolvableType> subclassesOfConcreteClassesIn(Footprint values) {
+        return values.classes().stream()
+                .filter(type -> !Modifier.isFinal(type.getModifiers()) && !type.isEnum())
+                .flatMap(Subclasses::below)
+                .map(ResolvableType::forClass)
+                .toList();
     }
 
     @Override
