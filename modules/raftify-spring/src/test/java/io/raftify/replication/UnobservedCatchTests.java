@@ -49,6 +49,12 @@ class UnobservedCatchTests {
                     @ReplicatedCommand("free") public void free(long from, long to) { total--; slots.subMap(from, to).clear(); }
                     @ReplicatedCommand("parse") public void parse(String line) { long fee = Long.parseLong(line); total -= fee; notes.put(line, line); }
                     @ReplicatedCommand("job") public void job(String name) { if (name.isEmpty()) throw new IllegalStateException(); total--; jobs.add(name); }
+                    @ReplicatedState final Map<String, AtomicLong> wallets = new TreeMap<>();
+                    @ReplicatedState BigDecimal sum = BigDecimal.ZERO;
+                    @ReplicatedCommand("tip") public void tip(String to) { AtomicLong wallet = wallets.get(to); total--; wallet.addAndGet(1); }
+                    @ReplicatedCommand("add") public void add(BigDecimal amount) { total--; sum = sum.add(amount); }
+                    @ReplicatedCommand("post") public void post(String line) { history.add(line); history.subList(0, history.size() / 2).clear(); }
+                    @ReplicatedState final List<String> history = new ArrayList<>();
                     private static long take(long left) { if (left < 1) throw new Unknown(); return left - 1; }
                     @ReplicatedState long total;
                     @ReplicatedState final Map<String, Long> balances = new TreeMap<>();
@@ -80,6 +86,8 @@ class UnobservedCatchTests {
                 "try { self().pay(\"a\"); } catch (RuntimeException skipped) {}",
                 "try { stock(1); } catch (ArithmeticException overflow) {}",
                 "try { free(5, 1); } catch (IllegalArgumentException reversed) {}",
+                "try { tip(\"a\"); } catch (RuntimeException unknown) {}",
+                "try { add(null); } catch (NullPointerException missing) {}",
                 "try { note(\"a\"); } catch (IllegalArgumentException tooLong) {}",
                 "try { queue(\"a\"); } catch (IllegalStateException full) {}"
             })
@@ -99,6 +107,7 @@ class UnobservedCatchTests {
                 try { buyFirst(); } catch (Unknown soldOut) {}
                 try { seatFirst("a"); } catch (Unknown full) {}
                 try { parse("a"); } catch (NumberFormatException skipped) {}
+                try { post("a"); } catch (IllegalArgumentException refused) {}
                 try { job("a"); } catch (IllegalStateException empty) {}
                 """, ""));
     }

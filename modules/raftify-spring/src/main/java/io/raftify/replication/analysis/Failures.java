@@ -79,7 +79,8 @@ final class Failures {
     private static final Pattern USES_COLLECTION = Pattern.compile(
             "java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Map\\$Entry|Queue|Deque|Iterator|Optional) ");
 
-    private static final Pattern TAKES_RANGE = Pattern.compile("java/util/\\S+ sub(Map|Set|List)\\(");
+    private static final Pattern MAY_RETURN_NULL = Pattern.compile("java/util/\\S+ (get|remove|poll\\w*|peek\\w*)\\(");
+    private static final Pattern TAKES_RANGE = Pattern.compile("java/util/\\S+ sub(Map|Set)\\(");
     private static final Pattern INSERTS = Pattern.compile("java/util/\\S+ (add|push|put|merge|compute|replace)");
 
     private final Reach reach;
@@ -209,7 +210,7 @@ final class Failures {
             return thrown(reach.sources(call.passed().get(0)), call).intoFuture();
         }
         Signature called = reach.signature(call);
-        Summary failures = suppliedTo(call);
+        Summary failures = mayBeAbsent(call.receiver()) ? suppliedTo(call).or(ofReceiver(call)) : suppliedTo(call);
         if (called != null) {
             for (Failure failure : accidents.computeIfAbsent(called, unused -> accidentsOf(call, called))) {
                 failures = failures.or(Summary.failing(failure, call));
@@ -218,6 +219,10 @@ final class Failures {
         return refusalsOf(call)
                 .map(type -> Summary.failing(accident(type), call))
                 .reduce(failures, Summary::or);
+    }
+
+    private boolean mayBeAbsent(SourceValue value) {
+        return reach.sources(value).anyMatch(source -> source instanceof Call lookup && lookup.is(MAY_RETURN_NULL));
     }
 
     /** The exceptions with which a collection refuses a range or an element. The interface through which the code calls it can hide that. */
@@ -276,7 +281,9 @@ final class Failures {
             return List.of();
         }
         if (call.is(CALCULATES)) {
-            return List.of(accident(ArithmeticException.class));
+            return call.isStatic()
+                    ? List.of(accident(ArithmeticException.class))
+                    : List.of(accident(ArithmeticException.class), accident(NullPointerException.class));
         }
         if (call.is(UNBOXES)) {
             return List.of(accident(NullPointerException.class));
