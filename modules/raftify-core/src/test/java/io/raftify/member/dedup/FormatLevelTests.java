@@ -67,7 +67,7 @@ class FormatLevelTests {
                     .until(n2.node::formatStatus, new FormatStatus(4, 5, true, List.of("n3"), List.of())::equals);
             assertThat(n2.node.operatorWarnings().get("upgradePending"))
                     .contains(
-                            "format level 4, so it lacks these features: atomic by default, dead letters of timers, abstract exception fields, named journal positions, exact unmodifiable collections.",
+                            "format level 4, so it lacks these features: atomic by default, dead letters of timers, abstract exception fields, named journal positions, exact unmodifiable collections, digests without sharing.",
                             "level 5 yet: n3",
                             "raftify upgrade");
             await().atMost(DEADLINE).untilAsserted(() -> assertRejected(n2, "n3 supports only level 4"));
