@@ -54,6 +54,7 @@ class UnobservedCatchTests {
                     @ReplicatedCommand("tip") public void tip(String to) { AtomicLong wallet = wallets.get(to); total--; wallet.addAndGet(1); }
                     @ReplicatedCommand("add") public void add(BigDecimal amount) { total--; sum = sum.add(amount); }
                     @ReplicatedCommand("post") public void post(String line) { history.add(line); history.subList(0, history.size() / 2).clear(); }
+                    @ReplicatedCommand("cut") public void cut(int from, int to) { total--; history.subList(from, to).clear(); }
                     @ReplicatedState final List<String> history = new ArrayList<>();
                     private static long take(long left) { if (left < 1) throw new Unknown(); return left - 1; }
                     @ReplicatedState long total;
@@ -88,6 +89,7 @@ class UnobservedCatchTests {
                 "try { free(5, 1); } catch (IllegalArgumentException reversed) {}",
                 "try { tip(\"a\"); } catch (RuntimeException unknown) {}",
                 "try { add(null); } catch (NullPointerException missing) {}",
+                "try { cut(2, 1); } catch (IllegalArgumentException reversed) {}",
                 "try { note(\"a\"); } catch (IllegalArgumentException tooLong) {}",
                 "try { queue(\"a\"); } catch (IllegalStateException full) {}"
             })

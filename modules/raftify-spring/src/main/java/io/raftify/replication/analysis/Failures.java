@@ -80,7 +80,7 @@ final class Failures {
             "java/util/(concurrent/)?\\w*(Collection|List|Set|Map|Map\\$Entry|Queue|Deque|Iterator|Optional) ");
 
     private static final Pattern MAY_RETURN_NULL = Pattern.compile("java/util/\\S+ (get|remove|poll\\w*|peek\\w*)\\(");
-    private static final Pattern TAKES_RANGE = Pattern.compile("java/util/\\S+ sub(Map|Set)\\(");
+    private static final Pattern TAKES_RANGE = Pattern.compile("java/util/\\S+ sub(Map|Set|List)\\(");
     private static final Pattern INSERTS = Pattern.compile("java/util/\\S+ (add|push|put|merge|compute|replace)");
 
     private final Reach reach;
@@ -228,7 +228,9 @@ final class Failures {
     /** The exceptions with which a collection refuses a range or an element. The interface through which the code calls it can hide that. */
     private Stream<Class<?>> refusalsOf(Call call) {
         if (call.is(TAKES_RANGE)) {
-            return Stream.of(IllegalArgumentException.class);
+            boolean beginsAtZero =
+                    reach.sources(call.passed().getFirst()).allMatch(start -> start.opcode() == Opcodes.ICONST_0);
+            return beginsAtZero ? Stream.empty() : Stream.of(IllegalArgumentException.class);
         } else if (!call.is(INSERTS)) {
             return Stream.empty();
         }

@@ -7,7 +7,9 @@ import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.bytecode.UnknownReachException;
 import io.raftify.replication.encoding.containers.Contents;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.model.ReplicatedBean;
+import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.undo.BeanRoot.Use;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -141,17 +144,35 @@ final class UsedStateSearch extends CommandReach {
         if (values.hasOpenStoredValues()) {
             throw new UnknownReachException(name + " can store objects of any class");
         }
-        subclassesOfConcreteClassesIn(values).forEach(values::add);
+        Set<Class<?>> expanded = new HashSet<>();
+        for (List<Class<?>> next = newClassesIn(values, expanded);
+                !next.isEmpty();
+                next = newClassesIn(values, expanded)) {
+            next.forEach(type -> addHiddenCode(type, values));
+        }
         super.instantiate(values, name);
     }
 
-    /** No snapshot can store their objects, but an earlier command can have put one into the state. */
-    private static List<ResolvableType> subclassesOfConcreteClassesIn(Footprint values) {
-        return values.classes().stream()
-                .filter(type -> !Modifier.isFinal(type.getModifiers()) && !type.isEnum())
-                .flatMap(Subclasses::below)
-                .map(ResolvableType::forClass)
+    /** The application's concrete classes that are not yet in the set. Adds them to it. */
+    private static List<Class<?>> newClassesIn(Footprint values, Set<Class<?>> seen) {
+        return Stream.concat(values.types().stream(), values.classes().stream())
+                .filter(type -> !Modifier.isAbstract(type.getModifiers()) && Subclasses.isOfApplication(type))
+                .filter(seen::add)
                 .toList();
+    }
+
+    /** A footprint follows the stored form of a class, but its objects can run more code than that form names. */
+    private void addHiddenCode(Class<?> type, Footprint values) {
+        if (Footprint.isContainer(type) || ConvertedValues.hasConverter(type)) {
+            code.instantiate(type);
+            ClassModel.of(type).instanceFields().stream()
+                    .filter(field -> Subclasses.isOfApplication(field.getDeclaringClass()) && !field.isSynthetic())
+                    .forEach(field -> values.add(ResolvableType.forField(field)));
+        }
+        if (!Modifier.isFinal(type.getModifiers()) && !type.isEnum()) {
+            // No snapshot can store their objects, but an earlier command can have put one into the state.
+            Subclasses.of(type).forEach(subclass -> values.add(ResolvableType.forClass(subclass)));
+        }
     }
 
     @Override
