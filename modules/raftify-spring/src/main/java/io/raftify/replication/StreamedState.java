@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A bean with {@linkplain io.raftify.annotation.ReplicatedCommand commands} that writes its own state into snapshots and
  * reads it back, for state that is too large, or of too special a form, for fields marked
- * {@link io.raftify.annotation.ReplicatedState}. It may have such fields beside it.
+ * {@link io.raftify.annotation.ReplicatedState}. It may have such fields beside it. A restore creates new objects, so no such field of
+ * any bean may refer to a mutable object that only these bytes restore. Store its id instead.
  *
  * <p>The bytes go to the disk as they are written and come from there as they are read: a snapshot does not hold them in memory,
  * and there may be as many as the disk has room for. They are part of the persistent format, so begin them with a version

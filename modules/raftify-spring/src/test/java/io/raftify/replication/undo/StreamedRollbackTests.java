@@ -171,4 +171,83 @@ class StreamedRollbackTests {
             }
         });
     }
+
+    static class Vault implements StreamedState {
+        private long[] cents = {0};
+        private int fee;
+
+        @ReplicatedCommand("vault.fee")
+        public void setFee(int next) {
+            if (next < 0) {
+                throw new SoldOut();
+            }
+            fee = next;
+        }
+
+        @ReplicatedQuery
+        public long balance() {
+            return cents[0];
+        }
+
+        protected long[] account() {
+            return cents;
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            byte[] bytes = {(byte) cents[0], (byte) fee};
+            return out -> out.write(bytes);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            cents = new long[] {in.read()};
+            fee = in.read();
+        }
+    }
+
+    /** Its state is a reference into another streamed state. */
+    static class Card implements StreamedState {
+        private final Vault vault;
+        private long[] account;
+
+        Card(Vault vault) {
+            this.vault = vault;
+            this.account = vault.account();
+        }
+
+        @ReplicatedCommand("card.credit")
+        public void credit(int amount) {
+            account[0] += amount;
+            if (account[0] > 100) {
+                throw new SoldOut();
+            }
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            account = vault.account();
+        }
+    }
+
+    @Test
+    void aStateThatIndexesAnotherIsRebuiltAfterIt() {
+        context(Card.class, Vault.class).run(context -> {
+            Vault vault = context.getBean(Vault.class);
+            Card card = context.getBean(Card.class);
+
+            assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> vault.setFee(-1));
+            card.credit(10);
+            assertThat(vault.balance()).isEqualTo(10);
+
+            assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> card.credit(100));
+            card.credit(10);
+            assertThat(vault.balance()).isEqualTo(20);
+        });
+    }
 }
