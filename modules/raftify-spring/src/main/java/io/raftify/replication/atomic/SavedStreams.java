@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,17 +47,12 @@ final class SavedStreams {
         }
     }
 
-    private final List<ReplicatedBean> order;
     private final CostlySaves costs;
     private final Path directory;
-    private final Map<String, Saved> byBean = new HashMap<>();
+    private final Map<String, Saved> byBean = new LinkedHashMap<>();
 
-    /**
-     * @param order all streamed beans, in the order of their restore
-     * @param directory holds the bytes of a large state during a rollback
-     */
-    SavedStreams(List<ReplicatedBean> order, CostlySaves costs, Path directory) {
-        this.order = order;
+    /** @param directory holds the bytes of a large state during a rollback */
+    SavedStreams(CostlySaves costs, Path directory) {
         this.directory = directory;
         this.costs = costs;
     }
@@ -130,9 +125,8 @@ final class SavedStreams {
     /** Returns the classes of the beans that may have kept changes. */
     List<String> restore() {
         List<String> problems = new ArrayList<>();
-        for (ReplicatedBean bean : order) {
-            Saved saved = byBean.get(bean.name());
-            if (saved != null && !restore(saved)) {
+        for (Saved saved : byBean.values()) {
+            if (!restore(saved)) {
                 problems.add(saved.bean.type().getName());
             }
         }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 
 /** The rollback of a {@link StreamedState} needs no copy of its bytes in the heap, and gives the same outcome on every member. */
 @NullMarked
@@ -207,16 +208,16 @@ class StreamedRollbackTests {
     }
 
     /** Its state is a reference into another streamed state. */
-    static class Card implements StreamedState {
-        private final Vault vault;
+    abstract static class Wallet implements StreamedState {
         private long[] account;
 
-        Card(Vault vault) {
-            this.vault = vault;
+        Wallet(Vault vault) {
             this.account = vault.account();
         }
 
-        @ReplicatedCommand("card.credit")
+        protected abstract Vault vault();
+
+        @ReplicatedCommand("wallet.credit")
         public void credit(int amount) {
             account[0] += amount;
             if (account[0] > 100) {
@@ -231,22 +232,51 @@ class StreamedRollbackTests {
 
         @Override
         public void restore(InputStream in) {
-            account = vault.account();
+            account = vault().account();
         }
     }
 
-    @Test
-    void aStateThatIndexesAnotherIsRebuiltAfterIt() {
-        context(Card.class, Vault.class).run(context -> {
+    static class WalletOfProvider extends Wallet {
+        private final ObjectProvider<Vault> vaults;
+
+        WalletOfProvider(ObjectProvider<Vault> vaults) {
+            super(vaults.getObject());
+            this.vaults = vaults;
+        }
+
+        @Override
+        protected Vault vault() {
+            return vaults.getObject();
+        }
+    }
+
+    static class WalletOfField extends Wallet {
+        private final Vault vault;
+
+        WalletOfField(Vault vault) {
+            super(vault);
+            this.vault = vault;
+        }
+
+        @Override
+        protected Vault vault() {
+            return vault;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WalletOfField.class, WalletOfProvider.class})
+    void aStateThatIndexesAnotherIsRebuiltWithIt(Class<? extends Wallet> type) {
+        context(type, Vault.class).run(context -> {
             Vault vault = context.getBean(Vault.class);
-            Card card = context.getBean(Card.class);
+            Wallet wallet = context.getBean(type);
 
             assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> vault.setFee(-1));
-            card.credit(10);
+            wallet.credit(10);
             assertThat(vault.balance()).isEqualTo(10);
 
-            assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> card.credit(100));
-            card.credit(10);
+            assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> wallet.credit(100));
+            wallet.credit(10);
             assertThat(vault.balance()).isEqualTo(20);
         });
     }
