@@ -61,7 +61,7 @@ public interface StreamedState {
      * A digest of the state as it is now, the same on every member whose state is the same. Called while no command runs.
      * Members compare it to find out whether they have diverged; null leaves the state out of that. A bean that does not
      * override this method causes the warning {@code checkSkipped}. It also tells whether an inner command has changed the state before
-     * its exception was caught, so it must cover the whole state.
+     * its exception was caught, so it must cover the whole state. Without a digest, an unchanged state must write the same bytes each time.
      */
     default byte @Nullable [] digest() {
         return null;

@@ -6,23 +6,33 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftify.annotation.ReplicatedCommand;
 import io.raftify.annotation.ReplicatedQuery;
+import io.raftify.annotation.ReplicatedState;
 import io.raftify.node.StateSnapshot;
 import io.raftify.replication.StreamedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ApplicationEventPublisher;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The rollback of a {@link StreamedState} needs no copy of its bytes in the heap, and gives the same outcome on every member. */
 @NullMarked
@@ -278,6 +288,88 @@ class StreamedRollbackTests {
             assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> wallet.credit(100));
             wallet.credit(10);
             assertThat(vault.balance()).isEqualTo(20);
+        });
+    }
+
+    /** Its streamed state is an index of converted values. */
+    static class Documents implements StreamedState {
+        @ReplicatedState
+        private final List<ObjectNode> all = new ArrayList<>(List.of(JsonNodeFactory.instance.objectNode()));
+
+        private ObjectNode first = JsonNodeFactory.instance.objectNode();
+
+        @ReplicatedCommand("documents.index")
+        public void index() {
+            first = all.getFirst();
+        }
+
+        @ReplicatedCommand("documents.put")
+        public void put(String key) {
+            all.getFirst().put(key, 1);
+            if (key.isEmpty()) {
+                throw new SoldOut();
+            }
+        }
+
+        @ReplicatedQuery
+        public String show() {
+            return first.toString();
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {
+            first = all.getFirst();
+        }
+    }
+
+    @Test
+    @ExtendWith(WithConverters.class)
+    void anIndexOfConvertedValuesIsRebuilt() {
+        context(Documents.class).run(context -> {
+            Documents documents = context.getBean(Documents.class);
+            documents.index();
+
+            assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> documents.put(""));
+            documents.put("a");
+
+            assertThat(documents.show()).isEqualTo("{\"a\":1}");
+        });
+    }
+
+    /** Its publisher could be any object. */
+    static class Archive implements StreamedState {
+        static final AtomicInteger SNAPSHOTS = new AtomicInteger();
+
+        @Autowired
+        @Nullable ApplicationEventPublisher publisher;
+
+        @ReplicatedCommand("archive.touch")
+        public void touch() {}
+
+        @Override
+        public StateSnapshot snapshot() {
+            SNAPSHOTS.incrementAndGet();
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+
+    @Test
+    void anUnrelatedStateIsNotSaved() {
+        context(Vault.class, WalletOfField.class, Archive.class).run(context -> {
+            int before = Archive.SNAPSHOTS.get();
+
+            assertThatExceptionOfType(SoldOut.class)
+                    .isThrownBy(() -> context.getBean(Vault.class).setFee(-1));
+
+            assertThat(Archive.SNAPSHOTS).hasValue(before);
         });
     }
 }
