@@ -3,6 +3,7 @@ package io.raftify.benchmarks.rollback;
 import static java.util.Objects.requireNonNull;
 
 import io.raftify.annotation.Derived;
+import io.raftify.annotation.Deterministic;
 import io.raftify.annotation.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ final class CostlyShapes {
         }
 
         @Override
+        @Deterministic(value = "one entry matches", ignore = Deterministic.Kind.ORDER)
         protected void change(int id, int other) {
             for (Account account : accounts.values()) {
                 if (account.id == id) {
@@ -54,6 +56,7 @@ final class CostlyShapes {
         }
 
         @Override
+        @Deterministic(value = "one entry matches", ignore = Deterministic.Kind.ORDER)
         protected void change(int id, int other) {
             long cents = 0;
             for (Balance balance : balances.values()) {
