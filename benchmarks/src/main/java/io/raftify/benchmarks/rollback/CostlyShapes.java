@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ final class CostlyShapes {
     }
 
     static final class Catalog {
-        final Map<Integer, Account> accounts = new HashMap<>();
+        final Map<Integer, Account> accounts = new LinkedHashMap<>();
 
         @Derived
         private @Nullable List<Account> listed;
@@ -138,6 +139,7 @@ final class CostlyShapes {
         protected void add(int from, int to) {
             for (int id = from; id < to; id++) {
                 catalog.accounts.put(id, new Account(id));
+                catalog.listed = null;
             }
         }
 
