@@ -97,6 +97,7 @@ class SharedEntityTests {
                 "accounts.merge(\"fees\", FEES, (old, given) -> old);",
                 "seats[0] = suspense; seats[0].touch();",
                 "board = START; board[0]++;",
+                "new StringJoiner(\",\").merge(new StringJoiner(\";\")); board = START; board[0]++;",
                 "accounts.putAll(SYSTEM.stream().collect(toMap(each -> each.id, each -> each)));",
                 "accounts.putAll(SYSTEM.stream().collect(toMap(each -> each.id, java.util.function.Function.identity())));",
                 "groups = SYSTEM.stream().collect(groupingBy(each -> each.id)); groups.get(\"a\").getFirst().touch();",

@@ -51,7 +51,7 @@ record Stores(Reach commands, Places places) {
             return Stream.empty();
         }
         List<SourceValue> passed = call.passed();
-        SourceValue value = call.name().equals("merge") ? passed.get(1) : passed.getLast();
+        SourceValue value = call.name().equals("merge") && passed.size() > 1 ? passed.get(1) : passed.getLast();
         List<String> path = call.name().endsWith("All") ? ELEMENT : List.of();
         if (call.isLater()) {
             // A method reference gets the elements of the container that calls it.
