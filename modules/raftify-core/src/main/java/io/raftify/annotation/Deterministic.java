@@ -64,7 +64,7 @@ public @interface Deterministic {
      * @since 0.1.0
      */
     enum Kind {
-        /** The replicated state changes outside a command, for example in a query. */
+        /** The replicated state changes outside a command, for example in a query. Or it changes in a comparator or a clock. */
         LOCAL_CHANGE,
         /** A command changes something that is not replicated. */
         UNREPLICATED,
@@ -99,8 +99,8 @@ public @interface Deterministic {
         DERIVED,
         /**
          * Code depends on the identity of an object. That includes a command that compares two collections of the state with {@code ==},
-         * or asks one for its class, because a generated subclass can stand in for a collection during a command. It also includes
-         * a {@code WeakHashMap} or an {@code IdentityHashMap} in the state.
+         * or asks one for its class, because a generated subclass can stand in for a collection during a command. Jackson's default
+         * typing asks for that class too. The kind also includes a {@code WeakHashMap} or an {@code IdentityHashMap} in the state.
          */
         IDENTITY,
         /**

@@ -48,8 +48,9 @@ public interface StreamedState {
     /**
      * Replaces the whole state by what a snapshot wrote, on this member or another one. Called while neither commands nor
      * queries run, after the digest over the bytes was found right. It may read the bean's replicated fields, which are
-     * restored before it. Streamed states are restored in the order of their bean names. It may change objects that an earlier {@link #snapshot} refers to, because raftify first writes
-     * the rest of that snapshot to a temporary file. That snapshot fails if this takes more than 10 s.
+     * restored before it. Streamed states are restored in the order of their bean names. It may change objects that an earlier
+     * {@link #snapshot} refers to, because raftify first writes the rest of that snapshot to a temporary file. That snapshot
+     * fails if this takes more than 10 s.
      *
      * @param in ends where the bean's own bytes end; need not be closed
      * @throws IOException if the bytes cannot be used. The member then stops with that reason, and answers no query: it

@@ -89,6 +89,7 @@ class UnobservedCatchTests {
                 "try { free(5, 1); } catch (IllegalArgumentException reversed) {}",
                 "try { tip(\"a\"); } catch (RuntimeException unknown) {}",
                 "try { add(null); } catch (NullPointerException missing) {}",
+                "try { open(\"a\"); } catch (ClassCastException | ConcurrentModificationException skipped) {}",
                 "try { cut(2, 1); } catch (IllegalArgumentException reversed) {}",
                 "try { note(\"a\"); } catch (IllegalArgumentException tooLong) {}",
                 "try { queue(\"a\"); } catch (IllegalStateException full) {}"

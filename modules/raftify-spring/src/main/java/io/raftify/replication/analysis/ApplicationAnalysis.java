@@ -76,6 +76,7 @@ public final class ApplicationAnalysis {
 
     private final Map<Deterministic.Kind, Set<Method>> commandsByKind = new EnumMap<>(Deterministic.Kind.class);
     private final Set<String> unread = new LinkedHashSet<>();
+    private final Attempts attempts = new Attempts(unread::add);
     private final Map<Class<?>, List<String>> unfitDerivedFields = new HashMap<>();
     private final List<NestedCall> nestedCalls = new ArrayList<>();
     private Map<Class<?>, Set<String>> proxyFields = Map.of();
@@ -103,69 +104,65 @@ public final class ApplicationAnalysis {
 
     /** Follows the commands and queries through the whole application. */
     public void follow(Application application) {
-        try {
-            atomicRules = AtomicRules.unread(application);
-            ApplicationCode code = new ApplicationCode(application.replicatedTypes());
-            StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
-            Collaborators collaborators = new Collaborators(files, application, code, state, unread::add);
-
-            Map<Signature, Method> entries = entries(application, Application.Bean::commands);
-            Reach commands = collaborators.reachOf(Stream.concat(
-                            entries.keySet().stream(),
-                            state.constructedClasses().flatMap(this::constructorsOf))
-                    .toList());
-            boolean commandsAreRead = unread.isEmpty();
-            Reach queries = collaborators.reachOf(Stream.concat(
-                            entries(application, Application.Bean::queries).keySet().stream(),
-                            state.implicitMethods().map(Signature::exactly))
-                    .toList());
-            Settings settings = new Settings(commands);
-            Rules rules = new Rules(commands, settings);
-            findings.addAll(rules.checkCommands(queries));
-            commands.calls().filter(call -> call.is(NAMES_TASK)).forEach(call -> addTask(commands, call));
-            rules.inCommands()
-                    .sites()
-                    .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
-            addNestedCalls(commands, rules.inCommands(), rules.inputs());
-            transientReads = new TransientReads(commands).find();
-            atomicRules = AtomicRules.check(commands, commandsAreRead, atomicRules);
-            findings.addAll(atomicRules.findings());
-            unfitForJournals = JournalRule.unfitCommands(commands);
-            addingToJournals = JournalRule.addingCommands(commands);
-
-            findings.addAll(rules.checkWith(queries));
-            state.users()
-                    .forEach((value, bean) -> unfitDerivedFields
-                            .computeIfAbsent(bean, none -> new ArrayList<>())
-                            .addAll(rules.derived().unfitFieldsOf(value)));
-            // These two checks guess where to look, so what they cannot read is no gap.
-            Collaborators beyond = new Collaborators(files, application, code, state, ignored -> {});
-            checkInitializers(beyond.reachOf(initializers(state, commands)));
-            checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond);
-
-            settingsOfCommands = new SettingValues(commands, settings).read(rules.inCommands());
-            if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
-                fieldsOfOtherCode = unusedFields(commands.objects(), application, code);
-            }
-            addFindings(() -> new RepeatRule(commands).check());
-            addFindings(() -> new ViewRule(commands).check());
-            addFindings(() -> new InitialValueRule(commands).check());
-            addFindings(() -> new QueryResultRule(commands, queries).check());
-            addFindings(() -> new ListenerRule(commands).check(beyond));
-            addFindings(() -> new CallerRule(commands).check(ownForm));
-            addFindings(() -> new ExceptionRule(commands).check());
-        } catch (RuntimeException | LinkageError unreadable) {
-            unread.add(Collaborators.describe(unreadable));
-        }
+        attempts.run(() -> check(application));
     }
 
-    /** A class that one rule cannot read must not switch the others off. */
-    private void addFindings(Supplier<List<Finding>> rule) {
-        try {
-            findings.addAll(rule.get());
-        } catch (RuntimeException | LinkageError unreadable) {
-            unread.add(Collaborators.describe(unreadable));
+    private void check(Application application) {
+        atomicRules = AtomicRules.unread(application);
+        ApplicationCode code = new ApplicationCode(application.replicatedTypes());
+        StateFields state = new StateFields(application.replicatedBeans(), code, ownForm);
+        Collaborators collaborators = new Collaborators(files, application, code, state, unread::add);
+
+        Map<Signature, Method> entries = entries(application, Application.Bean::commands);
+        Reach commands = collaborators.reachOf(Stream.concat(
+                        entries.keySet().stream(), state.constructedClasses().flatMap(this::constructorsOf))
+                .toList());
+        boolean commandsAreRead = unread.isEmpty();
+        Reach queries = collaborators.reachOf(Stream.concat(
+                        entries(application, Application.Bean::queries).keySet().stream(),
+                        state.implicitMethods().map(Signature::exactly))
+                .toList());
+        Settings settings = new Settings(commands);
+        Rules rules = new Rules(commands, settings, attempts);
+        findings.addAll(rules.checkCommands(queries));
+        attempts.forEach(commands.calls().filter(call -> call.is(NAMES_TASK)), () -> call -> addTask(commands, call));
+        rules.inCommands()
+                .sites()
+                .forEach((kind, sites) -> commandsByKind.put(kind, commandsThatRun(sites, commands, entries)));
+        attempts.run(() -> addNestedCalls(commands, rules.inCommands(), rules.inputs()));
+        attempts.run(() -> transientReads = new TransientReads(commands).find());
+        atomicRules = AtomicRules.check(commands, commandsAreRead, atomicRules);
+        findings.addAll(atomicRules.findings());
+        attempts.run(() -> unfitForJournals = JournalRule.unfitCommands(commands));
+        attempts.run(() -> addingToJournals = JournalRule.addingCommands(commands));
+
+        findings.addAll(rules.checkWith(queries));
+        attempts.forEach(
+                state.users().entrySet().stream(),
+                () -> user -> unfitDerivedFields
+                        .computeIfAbsent(user.getValue(), none -> new ArrayList<>())
+                        .addAll(rules.derived().unfitFieldsOf(user.getKey())));
+        // These checks guess where to look, so what they cannot read is no gap.
+        Collaborators beyond = new Collaborators(files, application, code, state, ignored -> {});
+        attempts.run(() -> checkInitializers(beyond.reachOf(initializers(state, commands))));
+        attempts.run(() -> checkProxyFields(new ProxyFieldRule(application, beyond), commands, queries, beyond));
+
+        attempts.run(() -> settingsOfCommands = new SettingValues(commands, settings).read(rules.inCommands()));
+        if (unread.isEmpty() && !rules.inputs().leavesTheCallGraph()) {
+            attempts.run(() -> fieldsOfOtherCode = unusedFields(commands.objects(), application, code));
         }
+        addFindings(() -> new ComparatorRule(commands).check(beyond));
+        addFindings(() -> new RepeatRule(commands).check());
+        addFindings(() -> new ViewRule(commands).check());
+        addFindings(() -> new InitialValueRule(commands).check());
+        addFindings(() -> new QueryResultRule(commands, queries).check());
+        addFindings(() -> new ListenerRule(commands).check(beyond));
+        addFindings(() -> new CallerRule(commands).check(ownForm));
+        addFindings(() -> new ExceptionRule(commands).check());
+    }
+
+    private void addFindings(Supplier<List<Finding>> rule) {
+        attempts.run(() -> findings.addAll(rule.get()));
     }
 
     /** What values run when they are loaded, or constructed outside commands. */
@@ -178,8 +175,8 @@ public final class ApplicationAnalysis {
     }
 
     private void checkInitializers(Reach reach) {
-        reach.sites()
-                .forEach(new InputRule(reach, new Settings(reach), Findings.ofInitializers(reach, findings))::check);
+        Findings found = Findings.ofInitializers(reach, findings);
+        attempts.forEach(reach.sites(), () -> new InputRule(reach, new Settings(reach), found)::check);
     }
 
     /** Only a use in code that is known to run may fail the start. */

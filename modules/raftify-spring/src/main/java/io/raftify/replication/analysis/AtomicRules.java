@@ -60,8 +60,6 @@ record AtomicRules(List<Finding> findings, Map<Method, String> keptChanges, Inne
         Findings findings = new Findings(reach, found);
         NestedAtomicRule nested = new NestedAtomicRule(reach, commands, writes, summaries);
         commands.forEach(command -> nested.check(command, findings));
-        reach.sites().forEach(new FacadeRule(reach, writes, findings)::check);
-        reach.sites().forEach(new EntryWriteRule(reach, findings)::check);
         return new AtomicRules(
                 found,
                 new KeptChanges(reach, summaries, nested).among(commands),

@@ -323,6 +323,11 @@ public final class CallGraph {
         return mayUseOrder;
     }
 
+    /** The application's classes of which the code can hold an instance. */
+    public Set<Class<?>> instantiated() {
+        return Set.copyOf(instantiated);
+    }
+
     int methodCount() {
         return found.size();
     }

@@ -187,6 +187,11 @@ enum Cause {
             "changes the replicated state in a query",
             "only the member that answers has the change.",
             "Change a copy, or make the query a @ReplicatedCommand. If the field only caches a value, mark it @Derived."),
+    COMPARATOR_WRITE(
+            Kind.LOCAL_CHANGE,
+            "changes the replicated state in a comparator or a clock",
+            "a rollback can miss that change, and members can make different numbers of comparisons.",
+            "Make the change in the command itself. If the field only caches a value, mark it @Derived."),
     QUERY_INPUT(
             Kind.LOCAL_CHANGE,
             "changes a field in a query that a command reads",
@@ -289,6 +294,11 @@ enum Cause {
             "asks a collection of the state for its class",
             "a generated subclass can stand in for a collection during a command, so members can get different answers.",
             "Use instanceof, or 'is' in Kotlin."),
+    DEFAULT_TYPING(
+            Kind.IDENTITY,
+            "writes JSON with default typing",
+            "a generated subclass can stand in for a collection of the state during a command, and the JSON would name that class.",
+            "Use a mapper without default typing, and @JsonTypeInfo on your own types. Or write the JSON outside the command."),
     IN_TRANSACTION(
             Kind.TRANSACTION,
             "calls a command inside a database transaction",

@@ -16,6 +16,7 @@ import io.raftify.replication.stored.RangeMap;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -295,7 +296,9 @@ final class Failures {
                     accident(NullPointerException.class),
                     accident(IndexOutOfBoundsException.class),
                     accident(NoSuchElementException.class),
-                    accident(UnsupportedOperationException.class));
+                    accident(UnsupportedOperationException.class),
+                    accident(ClassCastException.class),
+                    accident(ConcurrentModificationException.class));
         }
         List<Failure> failures = new ArrayList<>(List.of(new Failure(RuntimeException.class, false, false, false)));
         if (called.owner() == CompletableFuture.class && call.name().matches("join|getNow")) {

@@ -54,7 +54,7 @@ final class Ownership {
                     + "(get|find|row|column|values|entries|asMap|inverse|path|with)"
                     + "|kotlin/collections/\\w+ (find|elementAt|(max|min)\\w*)\\(");
 
-    static final Pattern HAS_FALLBACK =
+    private static final Pattern HAS_FALLBACK =
             Pattern.compile("java/util/\\S+ (orElse|orElseGet|getOrDefault|computeIfAbsent|requireNonNullElse\\w*)\\(");
     private static final Pattern RETURNS_RECEIVER =
             Pattern.compile("java/(lang/StringBu\\w+ (append|insert)|util/StringJoiner add)\\(");
@@ -208,20 +208,17 @@ final class Ownership {
 
     /** A container passes its elements to a lambda, also through a comparator. */
     private void followParameterOf(Call lambda, Step step) {
-        lambda.code()
-                .calls()
-                .filter(user -> user.passed().stream().anyMatch(value -> value.insns.contains(lambda.instruction())))
-                .forEach(user -> {
-                    if (user.owner().equals("java/util/Comparator")) {
-                        if (!lambda.owner().equals(user.owner())) {
-                            followParameterOf(user, step);
-                        }
-                    } else if (user.owner().startsWith("java/") && !user.is(PASSES_NO_ELEMENT)) {
-                        trace.add(user.receiver(), within(ELEMENT, step.path()), Trace.rest(step.calls()));
-                    } else {
-                        lost = true;
-                    }
-                });
+        ValueFlows.usersOf(lambda).forEach(user -> {
+            if (user.owner().equals("java/util/Comparator")) {
+                if (!lambda.owner().equals(user.owner())) {
+                    followParameterOf(user, step);
+                }
+            } else if (user.owner().startsWith("java/") && !user.is(PASSES_NO_ELEMENT)) {
+                trace.add(user.receiver(), within(ELEMENT, step.path()), Trace.rest(step.calls()));
+            } else {
+                lost = true;
+            }
+        });
     }
 
     private void followLibrary(Call call, Step step) {

@@ -78,30 +78,37 @@ record WriteRule(Reach reach, Findings findings) {
         if (write == null) {
             return;
         }
+        changedState(site, write).forEach(change -> findings.add(Cause.QUERY_WRITE, site, change));
         Field assigned = reach.field(site);
-        for (Field root : write.roots()) {
-            if (isState(root)) {
-                if (!reach.state().isReviewed(root, Cause.QUERY_WRITE.kind())) {
-                    findings.add(Cause.QUERY_WRITE, site, write.describe(nameOf(root)));
-                }
-            } else if (root.equals(assigned) && commands.reads(root)) {
-                findings.add(Cause.QUERY_INPUT, site, write.describe(nameOf(root)));
-            }
+        if (assigned != null && write.roots().contains(assigned) && !isState(assigned) && commands.reads(assigned)) {
+            findings.add(Cause.QUERY_INPUT, site, write.describe(nameOf(assigned)));
         }
-        // Where the trace is lost, as in a callback: an entity that no query creates or receives must be from the
-        // state.
-        if (assigned != null
-                && write.roots().isEmpty()
-                && (reach.state()
-                                .isImplicit(
-                                        assigned.getDeclaringClass(),
-                                        site.code().name())
-                        || (reach.state().isOnlyInState(assigned.getDeclaringClass())
-                                && !reach.objects().graph().isInstantiated(assigned.getDeclaringClass())))
+    }
+
+    /** Describes each part of the state that the instruction changes, in code that should only read. */
+    Stream<String> changedState(Site site) {
+        return Stream.ofNullable(writeAt(reach, site, this::isRoot)).flatMap(write -> changedState(site, write));
+    }
+
+    private Stream<String> changedState(Site site, Write write) {
+        Field assigned = reach.field(site);
+        if (assigned != null && write.roots().isEmpty() && assignsOwnFieldOfEntity(site, assigned)) {
+            return Stream.of(nameOf(assigned));
+        }
+        return write.roots().stream()
+                .filter(root -> isState(root) && !reach.state().isReviewed(root, Cause.QUERY_WRITE.kind()))
+                .map(root -> write.describe(nameOf(root)));
+    }
+
+    /** The trace can be lost, as in a callback. An entity that the code neither creates nor receives must be from the state. */
+    private boolean assignsOwnFieldOfEntity(Site site, Field assigned) {
+        Class<?> entity = assigned.getDeclaringClass();
+        String method = site.code().name();
+        return (reach.state().isImplicit(entity, method)
+                        || (reach.state().isOnlyInState(entity)
+                                && !reach.objects().graph().isInstantiated(entity)))
                 && site.code().isThis(site.receiver())
-                && !site.code().name().startsWith("set")) {
-            findings.add(Cause.QUERY_WRITE, site, nameOf(assigned));
-        }
+                && !method.startsWith("set");
     }
 
     private record Write(Set<Field> roots, boolean captured, String how) {

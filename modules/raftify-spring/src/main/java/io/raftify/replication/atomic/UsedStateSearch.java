@@ -3,6 +3,7 @@ package io.raftify.replication.atomic;
 import io.raftify.replication.ReplicatedMethod;
 import io.raftify.replication.analysis.CallGraph;
 import io.raftify.replication.analysis.ClassFiles;
+import io.raftify.replication.bytecode.Classes;
 import io.raftify.replication.bytecode.LibraryCode;
 import io.raftify.replication.bytecode.Subclasses;
 import io.raftify.replication.bytecode.UnknownReachException;
@@ -11,7 +12,9 @@ import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.replication.model.ReplicatedBean;
 import io.raftify.replication.types.ClassModel;
 import io.raftify.replication.undo.BeanRoot.Use;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,6 +48,10 @@ final class UsedStateSearch extends CommandReach {
     private static final Pattern BINDS = Pattern.compile(
             "readValues?(As)?|treeToValue|convertValue|fromJson|getAdapter|readerForUpdating|updateValue|withValueToUpdate");
 
+    /** Matches the name of a class, a {@code #} and the name of a method. */
+    private static final Pattern RUNS_GETTERS =
+            Pattern.compile(".*\\.jackson\\..*#(write(Value\\w*|Object\\w*|POJO\\w*)?|valueToTree|\\w+POJO|pojoNode)");
+
     /** The objects of those libraries that hold no data. */
     private static final Pattern TOOLS =
             Pattern.compile(".*(Mapper|Writer|Factory|Type|TypeReference|TypeToken|Gson|Logger|Marker)");
@@ -70,19 +77,48 @@ final class UsedStateSearch extends CommandReach {
 
     /** Throws {@link UnknownReachException} if the command may use anything. */
     static UsedState find(ReplicatedBean bean, ReplicatedMethod command, List<BeanFootprint> beans, ClassFiles files) {
-        UsedStateSearch search = new UsedStateSearch(
-                beans,
-                files,
-                command,
-                (type, method) -> isDetached(type) && !BINDS.matcher(method).matches());
+        Set<String> libraryCalls = new HashSet<>();
+        UsedStateSearch search = new UsedStateSearch(beans, files, command, (type, method) -> {
+            libraryCalls.add(type.getName() + "#" + method);
+            return isDetached(type) && !BINDS.matcher(method).matches();
+        });
         search.begin(bean.target(), command);
         search.code.complete();
+        if (libraryCalls.stream().anyMatch(RUNS_GETTERS.asMatchPredicate())) {
+            search.addGetters(beans);
+        }
         for (BeanFootprint other : beans) {
             if (other.isStreamed() && search.changesUnmarkedState) {
                 search.streamed.add(other.bean().name());
             }
         }
         return new UsedState(search.fields, search.streamed, List.copyOf(search.assumptions));
+    }
+
+    /** Jackson can get any object that the code holds. The start refuses a getter of a replicated bean that writes. */
+    private void addGetters(List<BeanFootprint> beans) {
+        Set<Class<?>> known = new HashSet<>();
+        beans.forEach(bean -> known.add(bean.bean().type()));
+        while (!known.containsAll(code.instantiated())) {
+            code.instantiated().stream()
+                    .filter(known::add)
+                    .flatMap(Classes::withSupertypes)
+                    .filter(Subclasses::isOfApplication)
+                    .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                    .filter(UsedStateSearch::isGetter)
+                    .forEach(code::call);
+            code.complete();
+        }
+    }
+
+    private static boolean isGetter(Method method) {
+        return method.getParameterCount() == 0
+                && !Modifier.isStatic(method.getModifiers())
+                && (method.getName().matches("(get|is).+")
+                        || method.getDeclaringClass().isRecord()
+                        || Stream.of(method.getAnnotations())
+                                .map(Annotation::annotationType)
+                                .anyMatch(UsedStateSearch::isDetached));
     }
 
     private static boolean isTool(ResolvableType type) {
