@@ -12,10 +12,10 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,9 @@ final class SavedStreams {
 
     private final CostlySaves costs;
     private final Path directory;
-    private final Map<String, Saved> byBean = new LinkedHashMap<>();
+
+    /** A snapshot restores streamed states in the order of their bean names, and so does a rollback. */
+    private final Map<String, Saved> byBean = new TreeMap<>();
 
     /** @param directory holds the bytes of a large state during a rollback */
     SavedStreams(CostlySaves costs, Path directory) {
