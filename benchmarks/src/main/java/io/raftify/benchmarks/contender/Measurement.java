@@ -55,6 +55,12 @@ public record Measurement(
                 note != null ? note : other.note);
     }
 
+    /** Adds the next period of the same callers. */
+    public Measurement followedBy(Measurement next) {
+        Measurement both = plus(next);
+        return new Measurement(both.latencies, seconds + next.seconds, both.operations, both.failures, 0, both.note);
+    }
+
     public boolean offered() {
         return operations > 0;
     }

@@ -11,6 +11,8 @@ import io.raftify.benchmarks.shop.app.Order;
 import io.raftify.benchmarks.shop.app.RandomOrders;
 import io.raftify.benchmarks.shop.app.Shop;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,6 +104,38 @@ final class ArrivalShop implements AutoCloseable {
         });
         audit = audit.plus(Job.PLACE, calls);
         return calls;
+    }
+
+    /** Each caller places its next order as soon as it has an answer. */
+    Measurement placeOnLeader(Duration time) throws Exception {
+        RandomOrders source = orders;
+        int callers = settings.callers();
+        Measurement calls = cluster.leader().call(host -> {
+            ShopClient client = new BeanClient(host);
+            host.startCallers(callers, () -> client.call(Job.PLACE, source));
+            return host.stopCallersAfter(time);
+        });
+        audit = audit.plus(Job.PLACE, calls);
+        return calls;
+    }
+
+    long term() throws Exception {
+        return cluster.leader().call(host -> host.node().status().term());
+    }
+
+    /** The bytes that the leader's last collections have left. A forced collection would hold up the cluster. */
+    long usedHeap() throws Exception {
+        return cluster.leader()
+                .call(_ -> ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP
+                                && !pool.getName().contains("Eden"))
+                        .mapToLong(pool -> pool.getUsage().getUsed())
+                        .sum());
+    }
+
+    /** Returns the seconds from the start of the process to its first answer. */
+    double restartFollower() throws Exception {
+        return cluster.restart(true);
     }
 
     private static CompletableFuture<Shop.Receipt> place(Shop shop, RandomOrders source) {
