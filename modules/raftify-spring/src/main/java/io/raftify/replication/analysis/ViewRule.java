@@ -27,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
  * Also finds a weak or an identity map that a command stores, because a wrapper hides it from the check of the declared types.
  */
 @NullMarked
-record ViewRule(Reach reach) {
+record ViewRule(Reach reach, ChangingCollections changing) {
 
     private static final Deterministic.Kind KIND = Cause.STORED_VIEW.kind();
 
@@ -38,6 +38,10 @@ record ViewRule(Reach reach) {
                     + "|com/google/common/collect/Immutable");
 
     private static final Pattern COLLECTS = Pattern.compile("java/util/stream/\\w+ collect(ingAndThen)?\\(");
+
+    ViewRule(Reach reach) {
+        this(reach, new ChangingCollections(reach));
+    }
 
     List<Finding> check() {
         List<Finding> found = new ArrayList<>();
@@ -130,32 +134,25 @@ record ViewRule(Reach reach) {
         Call creation = (Call) view.site();
         Trace trace = new Trace(reach, new SourceValue(1));
         addOriginals(trace, view);
+        boolean storedAsCopy = creation.is(Views.OF_ARGUMENTS);
         List<Field> originals = new ArrayList<>();
         boolean modifiable = creation.isLater();
         for (Step step = trace.next(); step != null; step = trace.next()) {
             Optional<Field> stored = storedFieldAt(step.site()).findFirst();
             if (stored.isPresent()) {
-                originals.add(stored.get());
-            } else if (creation.is(Views.OF_ARGUMENTS)
-                    && step.site() instanceof Call inner
-                    && inner.is(Views.OF_ARGUMENTS)) {
+                if (!storedAsCopy || changing.mayChangeAfter(step, stored.get())) {
+                    originals.add(stored.get());
+                }
+            } else if (storedAsCopy && step.site() instanceof Call inner && inner.is(Views.OF_ARGUMENTS)) {
                 addOriginals(trace, step);
             } else {
                 modifiable |= followToModifiable(trace, step);
             }
         }
-        if (creation.is(Views.OF_ARGUMENTS)) {
-            // Any other field may hand its collection over to the view, which only wrappedBy can tell.
-            return originals.stream()
-                    .filter(original -> reach.state().contains(original)
-                            && reach.writes(original).isEmpty())
-                    .findFirst()
-                    .map(original -> viewOf(original, field));
-        }
         if (!originals.isEmpty()) {
             return Optional.of(viewOf(originals.getFirst(), field));
         }
-        return modifiable || trace.exceedsBounds()
+        return !storedAsCopy && (modifiable || trace.exceedsBounds())
                 ? Optional.of(Cause.STORED_LOCAL_VIEW.problem(WriteRule.nameOf(field)))
                 : Optional.empty();
     }
