@@ -52,7 +52,7 @@ public interface StreamedState {
      * {@link #snapshot} refers to, because raftify first writes the rest of that snapshot to a temporary file. That snapshot
      * fails if this takes more than 10 s.
      *
-     * @param in ends where the bean's own bytes end; need not be closed
+     * @param in ends where the bean's own bytes end, and its {@code available()} counts them exactly; need not be closed
      * @throws IOException if the bytes cannot be used. The member then stops with that reason, and answers no query: it
      *     cannot know what the bean has changed by then
      */

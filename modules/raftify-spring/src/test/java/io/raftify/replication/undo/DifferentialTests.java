@@ -50,10 +50,12 @@ class DifferentialTests {
         logged.commit(outer -> {
             for (GeneratedCommand command : history.subList(committed, history.size())) {
                 Turn turn = command.newTurn();
-                Picture before = Picture.of(outer);
+                Picture before = Picture.asInADigest(outer);
                 if (!logged.changes(world -> command.runOneStep(world, turn))) {
                     Lines.assertSame(
-                            "The state after " + turn, Picture.of(outer).lines(), before.lines());
+                            "The state after " + turn,
+                            Picture.asInADigest(outer).lines(),
+                            before.lines());
                 }
                 command.run(outer, turn);
             }

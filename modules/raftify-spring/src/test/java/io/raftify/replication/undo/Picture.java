@@ -4,6 +4,7 @@ import com.google.common.collect.Multimap;
 import io.raftify.annotation.Derived;
 import io.raftify.annotation.ReplicatedState;
 import io.raftify.replication.encoding.containers.Tracked;
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -43,10 +44,23 @@ final class Picture {
     private final IdentityHashMap<Object, String> paths = new IdentityHashMap<>();
     private final Deque<Part> pending = new ArrayDeque<>();
 
-    private Picture() {}
+    private final Predicate<Object> withoutIdentity;
+
+    private Picture(Predicate<Object> withoutIdentity) {
+        this.withoutIdentity = withoutIdentity;
+    }
 
     static Picture of(Object root) {
-        Picture picture = new Picture();
+        return of(root, Picture::isImmutableHolder);
+    }
+
+    /** What all members share. A converter may restore equal values as one object, so a digest ignores which places share one. */
+    static Picture asInADigest(Object root) {
+        return of(root, value -> isImmutableHolder(value) || ConvertedValues.isConverted(value));
+    }
+
+    private static Picture of(Object root, Predicate<Object> withoutIdentity) {
+        Picture picture = new Picture(withoutIdentity);
         picture.pending.add(new Part("", root));
         while (!picture.pending.isEmpty()) {
             picture.draw(picture.pending.remove());
@@ -99,7 +113,7 @@ final class Picture {
         }
         objects.add(new Part(part.path(), value));
         // A snapshot does not keep the identity of an immutable holder.
-        String first = isImmutableHolder(value) ? null : paths.putIfAbsent(value, part.path());
+        String first = withoutIdentity.test(value) ? null : paths.putIfAbsent(value, part.path());
         if (first != null) {
             lines.add(part.path() + " is also at " + first);
             return;
@@ -121,7 +135,10 @@ final class Picture {
     private static List<Part> partsOf(Object value) {
         if (value instanceof Date date) {
             return List.of(new Part(".time", date.getTime()));
-        } else if (value instanceof BitSet || value instanceof JsonNode || value instanceof Number) {
+        } else if (value instanceof BitSet
+                || value instanceof JsonNode
+                || value instanceof Basket
+                || value instanceof Number) {
             return List.of(new Part(".text", value.toString()));
         } else if (value instanceof Optional<?> optional) {
             return List.of(new Part(".get", optional.orElse(null)));

@@ -98,6 +98,7 @@ final class Shapes {
     static final Shape<Collection<Date>> DATES = collectionOf(DATE);
     static final Shape<Date[]> DATE_ARRAY = arrayOf(DATE, Date[]::new);
     static final Shape<Map<String, JsonNode>> DOCUMENTS = mapOf(WORD, JSON);
+    static final Shape<Map<String, Basket>> BASKETS = mapOf(WORD, Basket.SHAPE);
     static final Shape<Collection<Parcel<Optional<JsonNode>>>> WRAPPED_DOCUMENTS =
             collectionOf(parcelOf(optionalOf(JSON)));
     static final Shape<Map<String, Parcel<List<BitSet>>>> WRAPPED_BITS = mapOf(WORD, parcelOf(listOf(BITS)));

@@ -187,6 +187,9 @@ class World {
     final Map<String, JsonNode> documents = new LinkedHashMap<>();
 
     @ReplicatedState
+    final Map<String, Basket> baskets = new LinkedHashMap<>();
+
+    @ReplicatedState
     final List<Parcel<Optional<JsonNode>>> wrappedDocuments = new ArrayList<>();
 
     @ReplicatedState

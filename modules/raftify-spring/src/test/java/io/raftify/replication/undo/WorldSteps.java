@@ -79,6 +79,7 @@ final class WorldSteps {
                 .use("dates", Shapes.DATES, () -> world.dates)
                 .variable("dateArray", Shapes.DATE_ARRAY, () -> world.dateArray, value -> world.dateArray = value)
                 .use("documents", Shapes.DOCUMENTS, () -> world.documents)
+                .use("baskets", Shapes.BASKETS, () -> world.baskets)
                 .use("wrappedDocuments", Shapes.WRAPPED_DOCUMENTS, () -> world.wrappedDocuments)
                 .use("wrappedBits", Shapes.WRAPPED_BITS, () -> world.wrappedBits)
                 .use("bitsReference", Shapes.BITS_REFERENCE, () -> world.bitsReference)

@@ -255,10 +255,22 @@ final class ImageFormat {
 
         private final DataInputStream data;
         private int left;
+        private long unread;
         private boolean ended;
 
         ContentStream(DataInputStream data) {
+            this(data, 0);
+        }
+
+        /** With the length that an earlier pass has found, {@link #available} is exact. */
+        ContentStream(DataInputStream data, long length) {
             this.data = data;
+            this.unread = length;
+        }
+
+        @Override
+        public int available() {
+            return Math.clamp(unread, 0, Integer.MAX_VALUE);
         }
 
         @Override
@@ -282,6 +294,7 @@ final class ImageFormat {
             int read = Math.min(count, left);
             data.readFully(target, offset, read);
             left -= read;
+            unread -= read;
             return read;
         }
 

@@ -19,6 +19,7 @@ import java.util.Vector;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,6 +53,13 @@ final class Kinds {
             .collect(Collectors.toUnmodifiableSet());
 
     private Kinds() {}
+
+    /** Such a collection counts an element after linking it. A stack overflow in between spoils its size, which {@code clear} keeps. */
+    static boolean countsSeparately(Object collection) {
+        return collection instanceof ConcurrentMap
+                || collection instanceof ConcurrentSkipListSet
+                || collection instanceof ConcurrentHashMap.KeySetView;
+    }
 
     /** A final method would run on the empty collection that a facade extends. {@code PriorityQueue} has one, and a later JDK may add more. */
     private static boolean canOverrideAll(Class<?> type) {

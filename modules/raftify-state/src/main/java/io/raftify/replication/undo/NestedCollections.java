@@ -16,7 +16,7 @@ final class NestedCollections {
     /** A queue equals only itself, so it would not equal its facade where a command meets both. */
     static boolean needFacade(Object collection) {
         return ClassModel.of(collection.getClass()).hasEquals()
-                && !isCheapToSave(collection)
+                && (Kinds.countsSeparately(collection) || !isCheapToSave(collection))
                 && !(collection instanceof LinkedHashMap<?, ?> map && ContainerKind.isInOrderOfAccess(map));
     }
 

@@ -22,34 +22,37 @@ final class Opaque {
     /** Null if the converter rejects the value, or if it has none. */
     private final @Nullable Object stored;
 
-    /** Whether the stored form restores an equal value. If not, no snapshot can hold the value either. */
-    private final boolean exact;
+    /**
+     * The stored form of an equal copy. The value's own form can hold views that follow its changes, but no command reaches the copy. Null
+     * if the converter makes no equal copy, and then no snapshot can hold the value either.
+     */
+    private final @Nullable Object exactForm;
 
     /** Of the stored form if that is exact, and else of the value itself. Null if there is nothing mutable in it. */
     private final @Nullable Imprint imprint;
 
-    private Opaque(Object value, @Nullable Object stored, boolean exact) {
+    private Opaque(Object value, @Nullable Object stored, @Nullable Object exactForm) {
         this.value = value;
         this.stored = stored;
-        this.exact = exact;
-        Object watched = exact ? stored : value;
+        this.exactForm = exactForm;
+        Object watched = exactForm != null ? stored : value;
         this.imprint = watched == null || Layout.isFrozen(watched) ? null : new Imprint(watched);
     }
 
     static Opaque ofConverted(Object value) {
         Object stored = null;
-        boolean exact = false;
+        Object exactForm = null;
         try {
             stored = storedFormOf(value);
-            exact = ConvertedValues.restoresExactly(declaredClassOf(value), value, stored);
+            exactForm = ConvertedValues.formOfExactCopy(declaredClassOf(value), value, stored);
         } catch (Throwable ofTheConverter) {
             Failures.requireCausedByValue(ofTheConverter);
         }
-        return new Opaque(value, stored, exact);
+        return new Opaque(value, stored, exactForm);
     }
 
     static Opaque ofUnreadable(Object container) {
-        return new Opaque(container, null, false);
+        return new Opaque(container, null, null);
     }
 
     static Class<?> declaredClassOf(Object converted) {
@@ -77,9 +80,9 @@ final class Opaque {
             return true;
         }
         try {
-            return exact
+            return exactForm != null
                     && !(isSameForm(stored, storedFormOf(value), storedFormOf(value))
-                            && ConvertedValues.restoresExactly(declaredClassOf(value), value, exactForm()));
+                            && ConvertedValues.formOfExactCopy(declaredClassOf(value), value, exactForm) != null);
         } catch (Throwable ofTheConverter) {
             Failures.requireShared(ofTheConverter);
             return true;
@@ -88,11 +91,11 @@ final class Opaque {
 
     /** The stored form from which an equal value can be made. */
     Object exactForm() {
-        if (!exact || stored == null) {
+        if (exactForm == null) {
             throw new IllegalStateException(
                     "The command has changed it, and no copy of it could be made. Its converter rejects it or loses a part of it.");
         }
-        return stored;
+        return exactForm;
     }
 
     /**
