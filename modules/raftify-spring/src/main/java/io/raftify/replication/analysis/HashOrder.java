@@ -5,6 +5,7 @@ import io.raftify.asm.tree.MethodInsnNode;
 import io.raftify.asm.tree.TypeInsnNode;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,6 +17,19 @@ final class HashOrder {
 
     private static final Pattern TABLE = Pattern.compile(
             "^java/util/(?:concurrent/)?((?!Linked)\\w*Hash(?:Map|Set|table)|Properties)(?: <init>| newHash|$)");
+
+    private static final String GUAVA = "com/google/common/collect/";
+
+    private static final Pattern GUAVA_TABLE = Pattern.compile(
+            GUAVA + "(?:(HashMultimap|ArrayListMultimap|HashMultiset) create|(?:Maps|Sets) new(HashMap|HashSet))");
+
+    /** The values of one key have a hash order only if they are a set. */
+    private static final Pattern GUAVA_VIEW = Pattern.compile(
+            GUAVA
+                    + "(\\w*Multi(map|set) (asMap|elementSet|entries|entrySet|keys|keySet|stream|values)|(Hash|Set)Multimap (get|removeAll))\\(");
+
+    private static final Pattern GUAVA_SHOWS =
+            Pattern.compile(GUAVA + "\\w*Multi(map|set) (forEach\\w*|iterator|toArray|toString)\\(");
 
     /** One entry alone has no order. */
     private static final Pattern IMMUTABLE = Pattern.compile("java/util/(Set|Map) (copyOf|ofEntries"
@@ -82,14 +96,16 @@ final class HashOrder {
         String made = site instanceof Call call
                 ? call.key()
                 : site.instruction() instanceof TypeInsnNode type ? type.desc : "";
-        return TABLE.matcher(made).results().map(each -> "a " + each.group(1));
+        return Stream.concat(
+                        TABLE.matcher(made).results(), GUAVA_TABLE.matcher(made).results())
+                .map(each -> "a " + Objects.requireNonNullElseGet(each.group(1), () -> each.group(2)));
     }
 
     /** The operands from which the result of a call has its order. */
     static List<SourceValue> handedOn(Call call) {
         if (call.is(KOTLIN_VIEW)) {
             return call.passed();
-        } else if (call.is(OF_RECEIVER)) {
+        } else if (call.is(OF_RECEIVER) || call.is(GUAVA_VIEW)) {
             return List.of(call.receiver());
         }
         return call.is(OF_LAST) ? List.of(call.arguments().get(call.arguments().size() - 1)) : List.of();
@@ -102,7 +118,7 @@ final class HashOrder {
                     .noneMatch(each -> each instanceof Call comparator && Pipelines.avoidsTies(comparator));
             return canTie ? call.passed().subList(0, 1) : List.of();
         }
-        if (new OrderedCallbacks(reach).recordsOrder(call)) {
+        if (call.is(GUAVA_SHOWS) || new OrderedCallbacks(reach).recordsOrder(call)) {
             return List.of(call.receiver());
         }
         if (call.is(KOTLIN_FILTER)) {

@@ -13,6 +13,10 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedCaseInsensitiveMap;
@@ -35,7 +39,10 @@ enum Containers {
     /** The container to capture. {@code List.of()} is one object in all places, and must not become one modifiable list. */
     Object toCapture(Shape shape, Object value, boolean forDigest) {
         if (shape.isStoredForm() && Comparators.behind(value) == null) {
-            return forDigest ? withoutOrder(plainCopy(value)) : plainCopy(value);
+            if (forDigest) {
+                return withoutOrder(plainCopy(value));
+            }
+            return this == EXACT ? copyInItsOrder(value) : plainCopy(value);
         }
         if (this != OF_A_CALL
                 || (shape.kind() != Shape.Kind.MAP && shape.kind() != Shape.Kind.COLLECTION)
@@ -51,6 +58,15 @@ enum Containers {
         return copy instanceof Map<?, ?> map
                 ? Collections.unmodifiableMap(map)
                 : copy instanceof Set<?> set ? Collections.unmodifiableSet(set) : copy;
+    }
+
+    /** The converted value may keep the container that it is restored from, so a sorted one stays sorted. */
+    private static Object copyInItsOrder(Object value) {
+        return switch (value) {
+            case SortedMap<?, ?> map -> new TreeMap<>(map);
+            case SortedSet<?> set -> new TreeSet<>(set);
+            default -> plainCopy(value);
+        };
     }
 
     private static Object plainCopy(Object value) {

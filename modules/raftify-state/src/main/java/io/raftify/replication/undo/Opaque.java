@@ -71,6 +71,11 @@ final class Opaque {
         return stored;
     }
 
+    /** The objects in the value that a rollback restores in place. */
+    List<Object> sharedParts() {
+        return SharedParts.of(stored, exactForm);
+    }
+
     /**
      * Must be asked before anything is restored, because the stored form can share parts with the value. A changed entity inside counts
      * too, because the value may have kept its hash.
@@ -122,7 +127,7 @@ final class Opaque {
     }
 
     /** Null for a value of the JDK, and for an array of primitives. */
-    private static @Nullable List<@Nullable Object> partsOf(Object form) {
+    static @Nullable List<@Nullable Object> partsOf(Object form) {
         Class<?> type = form.getClass();
         if (form instanceof Object[] || form instanceof Optional || Layout.isContainer(type)) {
             return Arrays.asList(new SavedContainer(form).parts());

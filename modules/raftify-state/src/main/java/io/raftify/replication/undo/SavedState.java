@@ -326,7 +326,7 @@ final class SavedState {
             // The command reaches these parts through the opaque object, so no facade in the stored form would see
             // that.
             deep = true;
-            admit(opaque.get(opened).storedForm(), false);
+            opaque.get(opened).sharedParts().forEach(part -> admit(part, false));
             opened++;
         } else {
             return false;
