@@ -44,6 +44,13 @@ public record Settings(
               --work DIR         parent of the run's directory (benchmarks/target/stored)
             """;
 
+    /** @param defaults options that are separated by spaces, and that the arguments override */
+    public static Settings parse(String defaults, String[] arguments) {
+        List<String> words = new ArrayList<>(List.of(defaults.split(" ", -1)));
+        words.addAll(List.of(arguments));
+        return parse(words.toArray(String[]::new));
+    }
+
     public static Settings parse(String[] arguments) {
         boolean growth = List.of(arguments).contains("--growth");
         Map<String, String> values = new HashMap<>(Map.of(

@@ -7,7 +7,6 @@ import io.raftify.benchmarks.harness.Settings;
 import io.raftify.benchmarks.report.Spread;
 import io.raftify.benchmarks.shop.app.RandomOrders;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,9 +42,7 @@ public final class EnduranceBenchmark {
             System.out.print(USAGE);
             return;
         }
-        List<String> words = new ArrayList<>(List.of(DEFAULTS.split(" ", -1)));
-        words.addAll(List.of(arguments));
-        Settings settings = Settings.parse(words.toArray(String[]::new));
+        Settings settings = Settings.parse(DEFAULTS, arguments);
         Files.createDirectories(settings.work());
         ShopBenchmark.stopChildrenAtExit();
 

@@ -47,9 +47,7 @@ public final class LatencyBenchmark {
             System.out.print(USAGE);
             return;
         }
-        List<String> words = new ArrayList<>(List.of(DEFAULTS.split(" ", -1)));
-        words.addAll(List.of(arguments));
-        Settings settings = Settings.parse(words.toArray(String[]::new));
+        Settings settings = Settings.parse(DEFAULTS, arguments);
         Path programs = PostgresServers.programs()
                 .orElseThrow(() -> new IllegalStateException("PostgreSQL is absent. Put its programs on the PATH."));
         Files.createDirectories(settings.work());

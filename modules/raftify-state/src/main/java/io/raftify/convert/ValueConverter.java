@@ -42,7 +42,12 @@ package io.raftify.convert;
  * <p>Suitable stored forms are a record of the currency and the number for JavaMoney's {@code MonetaryAmount},
  * {@code byte[]} for a protobuf message, {@code java.util.List<E>} for Vavr's {@code List<E>}, and {@code Map<K,
  * Set<V>>} for Guava's {@code HashMultimap<K, V>}. Guava's {@code ImmutableSortedSet<E>} can be a {@code SortedSet<E>}
- * in the heap and in calls.
+ * in the heap and in calls. Store a list of entries for a {@code LinkedHashMultimap}, because a map by key loses their order. For a
+ * {@code TreeMultimap} or a {@code TreeBasedTable}, copy the content into collections of the JDK, without Guava's comparator.
+ *
+ * <p>{@link #fromStored} can get other collections than {@link #toStored} has returned, such as a {@code LinkedHashMap} for an
+ * {@code EnumMap}. So copy each into the collection that the value needs. A rollback and a snapshot create the value anew, so a
+ * replicated field of a converted type cannot be final.
  *
  * <p>{@link #toStored} may return the value itself, as a collection, a map or a concrete superclass. raftify then
  * stores a plain copy, so a sorted value must be in the natural order. The converted type may be mutable, but a value
