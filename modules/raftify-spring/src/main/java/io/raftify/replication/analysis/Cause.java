@@ -186,7 +186,8 @@ enum Cause {
             Kind.LOCAL_CHANGE,
             "changes the replicated state in a query",
             "only the member that answers has the change.",
-            "Change a copy, or make the query a @ReplicatedCommand. If the field only caches a value, mark it @Derived."),
+            "Change a copy, or make the query a @ReplicatedCommand. If the field only caches a value, mark it @Derived."
+                    + " The methods toString, equals, hashCode and compareTo count as queries, because any collection can call them."),
     COMPARATOR_WRITE(
             Kind.LOCAL_CHANGE,
             "changes the replicated state in a comparator or a clock",

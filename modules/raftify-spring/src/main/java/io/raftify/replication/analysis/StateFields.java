@@ -243,7 +243,7 @@ final class StateFields {
     /** The methods of the state's classes that collections and string concatenation call for a query. */
     Stream<Method> implicitMethods() {
         return inState.stream()
-                .filter(type -> !type.isRecord() && !type.isEnum())
+                .filter(type -> !type.isEnum())
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                 .filter(method -> IMPLICIT.contains(method.getName()));
     }

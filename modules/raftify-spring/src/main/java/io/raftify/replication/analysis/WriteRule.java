@@ -5,6 +5,7 @@ import io.raftify.asm.Opcodes;
 import io.raftify.asm.tree.analysis.SourceValue;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -91,23 +92,37 @@ record WriteRule(Reach reach, Findings findings) {
     }
 
     private Stream<String> changedState(Site site, Write write) {
-        Field assigned = reach.field(site);
-        if (assigned != null && write.roots().isEmpty() && assignsOwnFieldOfEntity(site, assigned)) {
-            return Stream.of(nameOf(assigned));
+        if (write.roots().isEmpty()) {
+            return fieldsChangedAt(site)
+                    .filter(field -> isOfAnEntityInState(field, site.code().name()))
+                    .map(WriteRule::nameOf);
         }
         return write.roots().stream()
                 .filter(root -> isState(root) && !reach.state().isReviewed(root, Cause.QUERY_WRITE.kind()))
                 .map(root -> write.describe(nameOf(root)));
     }
 
+    /** The field of its own object that the write assigns, or the fields that hold the collection or array which it changes. */
+    private Stream<Field> fieldsChangedAt(Site write) {
+        if (write.isAssignment()) {
+            return reach.fields(Stream.of(write).filter(site -> site.code().isThis(site.receiver())));
+        }
+        SourceValue container = write instanceof Call call ? call.arguments().getFirst() : write.operand(2);
+        Trace trace = Trace.inMethod(reach, container, List.of());
+        List<Site> sources = new ArrayList<>();
+        for (Trace.Step step = trace.next(); step != null; step = trace.next()) {
+            sources.add(step.site());
+        }
+        return reach.fields(sources.stream())
+                .filter(field -> reach.state().isStored(field) && !field.isAnnotationPresent(Derived.class));
+    }
+
     /** The trace can be lost, as in a callback. An entity that the code neither creates nor receives must be from the state. */
-    private boolean assignsOwnFieldOfEntity(Site site, Field assigned) {
-        Class<?> entity = assigned.getDeclaringClass();
-        String method = site.code().name();
+    private boolean isOfAnEntityInState(Field field, String method) {
+        Class<?> entity = field.getDeclaringClass();
         return (reach.state().isImplicit(entity, method)
                         || (reach.state().isOnlyInState(entity)
                                 && !reach.objects().graph().isInstantiated(entity)))
-                && site.code().isThis(site.receiver())
                 && !method.startsWith("set");
     }
 
