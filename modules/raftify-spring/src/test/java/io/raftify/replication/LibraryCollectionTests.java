@@ -3,11 +3,13 @@ package io.raftify.replication;
 import static io.raftify.replication.ReplicationTestSupport.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +60,32 @@ class LibraryCollectionTests {
                     .withMessage("refused");
 
             assertThat(shop.call("show")).isEqualTo("{a=[0]}");
+        });
+    }
+
+    @Test
+    void overflowWithinAValueIsUndoneAlthoughItsFormIsUnchanged() throws IOException {
+        compile("""
+                public static final class Bag {
+                    private final List<String> items = new ArrayList<>();
+                    private transient int size;
+                    void add(String item) { size++; items.add(normalize(item)); }
+                    private static String normalize(String item) { return item.isEmpty() ? normalize(item) + "!" : item; }
+                    @Override public boolean equals(Object other) { return other instanceof Bag bag && items.equals(bag.items); }
+                    @Override public int hashCode() { return items.hashCode(); }
+                }
+                public static class Forms implements ValueConverter<Bag, List<String>> {
+                    public List<String> toStored(Bag bag) { return bag.items; }
+                    public Bag fromStored(List<String> form) { Bag bag = new Bag(); form.forEach(bag::add); return bag; }
+                }
+                public static class Shop {
+                    @ReplicatedState Bag bag = new Bag();
+                    @ReplicatedCommand("add") public int add(String item) { bag.add(item); return bag.size; }
+                }
+                """).run("Shop", shop -> {
+            assertThatThrownBy(() -> shop.call("add", "")).hasMessageContaining("StackOverflowError");
+
+            assertThat(shop.call("add", "tea")).isEqualTo(1);
         });
     }
 

@@ -129,7 +129,7 @@ final class ContractRunner {
     }
 
     private void rollBack() {
-        faults.addAll(log.rollBack());
+        faults.addAll(log.rollBack(false));
         List<Picture> after = pictures();
         Throwable inexact = catchThrowable(() -> {
             for (int i = 0; i < before.size(); i++) {

@@ -3,6 +3,7 @@ package io.raftify.replication.undo;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -54,8 +55,12 @@ final class Logged<B> {
 
     /** Returns the problems of the rollback. */
     List<String> rollBack(Consumer<B> command) {
+        return rollBack(command, () -> false);
+    }
+
+    private List<String> rollBack(Consumer<B> command, BooleanSupplier overflowed) {
         Throwable failure = catchThrowable(() -> run(command));
-        List<String> problems = log.rollBack();
+        List<String> problems = log.rollBack(overflowed.getAsBoolean());
         if (failure != null) {
             throw new AssertionError("The command threw " + failure, failure);
         }
@@ -67,8 +72,13 @@ final class Logged<B> {
     }
 
     void assertRollsBack(Consumer<B> command, Predicate<Object> replaceable) {
+        assertRollsBack(command, () -> false, replaceable);
+    }
+
+    /** @param overflowed tells afterwards whether the command has ended with a stack overflow */
+    void assertRollsBack(Consumer<B> command, BooleanSupplier overflowed, Predicate<Object> replaceable) {
         Picture before = Picture.of(bean);
-        List<String> problems = rollBack(command);
+        List<String> problems = rollBack(command, overflowed);
         if (!problems.isEmpty()) {
             throw new AssertionError("The rollback reports " + problems);
         }

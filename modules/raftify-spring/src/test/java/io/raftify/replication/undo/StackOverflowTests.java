@@ -2,6 +2,7 @@ package io.raftify.replication.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftify.replication.encoding.exact.ConvertedValues;
 import io.raftify.testing.TestRounds;
 import java.util.List;
 import java.util.concurrent.ForkJoinTask;
@@ -64,7 +65,11 @@ class StackOverflowTests {
             Dive dive = new Dive(room, () -> command.run(logged.bean, turn));
             try {
                 logged.assertRollsBack(
-                        world -> completed.set(dive.completes()), value -> ConvertedShapes.isReplaceable(turn, value));
+                        world -> completed.set(dive.completes()),
+                        () -> !completed.get(),
+                        value -> completed.get()
+                                ? ConvertedShapes.isReplaceable(turn, value)
+                                : ConvertedValues.isConverted(value));
             } catch (AssertionError failure) {
                 throw new AssertionError(
                         "with room for " + room + " calls: " + failure.getMessage() + "\n" + turn, failure);

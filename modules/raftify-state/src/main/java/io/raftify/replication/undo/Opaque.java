@@ -94,6 +94,16 @@ final class Opaque {
         }
     }
 
+    /** False if the converter makes no equal copy, or returns one object for equal values. */
+    boolean canBeReplaced() {
+        try {
+            return exactForm != null && ConvertedValues.fromStored(declaredClassOf(value), exactForm) != value;
+        } catch (Throwable ofTheConverter) {
+            Failures.requireShared(ofTheConverter);
+            return false;
+        }
+    }
+
     /** The stored form from which an equal value can be made. */
     Object exactForm() {
         if (exactForm == null) {

@@ -35,10 +35,11 @@ final class Rollback {
     }
 
     /** Returns the classes of the objects that could not be restored. */
-    List<String> run() {
+    List<String> run(boolean overflowed) {
         IdentityHashMap<Object, Object> oldForms = new IdentityHashMap<>();
         for (Opaque each : opaque) {
-            if (each.hasChanged()) {
+            // An overflow within a library can spoil a value and leave its stored form as it was, as by a wrong size.
+            if (each.hasChanged() || (overflowed && each.canBeReplaced())) {
                 attempt(each.value(), () -> oldForms.put(each.value(), each.exactForm()));
             }
         }

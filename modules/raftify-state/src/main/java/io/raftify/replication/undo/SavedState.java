@@ -71,8 +71,8 @@ final class SavedState {
     }
 
     /** Returns the classes of the objects that could not be restored. */
-    List<String> rollBack(List<BeanRoot> roots) {
-        return new Rollback(own, known, undos, opaque, roots).run();
+    List<String> rollBack(List<BeanRoot> roots, boolean overflowed) {
+        return new Rollback(own, known, undos, opaque, roots).run(overflowed);
     }
 
     void end(boolean committed) {
