@@ -103,6 +103,19 @@ class CollectionAliasTests {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "contract.setFeatures(com.google.common.collect.Lists.transform(given, each -> each + 1));",
+                "contract.setFeatures(com.google.common.collect.Lists.transform(List.of(1), each -> each + 1));",
+                "contract.setFeatures(com.google.common.collect.Lists.reverse(new ArrayList<>(given)));"
+            })
+    void storedViewThatNoSnapshotCanHoldIsRefused(String code) throws IOException {
+        assertRefused(plans(code), "stores a view", "Contract.features");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "contract.setFeatures(new ArrayList<>(com.google.common.collect.Lists.transform(given, each -> each + 1)));",
+                "contract.setFeatures(com.google.common.collect.ImmutableList.copyOf(given).reverse());",
                 "subscriptions.put(id, new Subscription(new ArrayList<>(plan.features)));",
                 "subscriptions.put(id, new Subscription(given));",
                 "subscriptions.put(id, new Subscription(plan.fixed));",

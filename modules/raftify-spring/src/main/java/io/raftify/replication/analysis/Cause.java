@@ -222,7 +222,7 @@ enum Cause {
     ACCESS_ORDER(
             Kind.ORDER,
             "uses a map in the order of access",
-            "a query reorders the map on one member only.",
+            "a query reorders the map on one member only, and a restart turns it into the order of insertion.",
             "Use the order of insertion, and let a command remove a key and put it again."),
     WEAK_OR_IDENTITY_MAP(
             Kind.IDENTITY,

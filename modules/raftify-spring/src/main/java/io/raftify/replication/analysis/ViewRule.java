@@ -152,7 +152,10 @@ record ViewRule(Reach reach, ChangingCollections changing) {
         if (!originals.isEmpty()) {
             return Optional.of(viewOf(originals.getFirst(), field));
         }
-        return !storedAsCopy && (modifiable || trace.exceedsBounds())
+        boolean cannotBeStored = storedAsCopy
+                ? creation.is(Views.COMPUTED) && !reach.isOutside(creation)
+                : modifiable || trace.exceedsBounds();
+        return cannotBeStored
                 ? Optional.of(Cause.STORED_LOCAL_VIEW.problem(WriteRule.nameOf(field)))
                 : Optional.empty();
     }

@@ -17,6 +17,10 @@ final class Views {
             "java/util/\\S+ (" + OF_WHOLE
                     + "|navigableKeySet|(sub|head|tail|descending)\\w+)\\(.*\\)Ljava/util/\\S*(Collection|List|Set|SetView|Deque|Map);");
 
+    /** The calls whose result shows their arguments, and that neither a snapshot nor a rollback can fill again. */
+    static final Pattern COMPUTED = Pattern.compile(
+            "com/google/common/collect/(Collections2|Lists|Maps|Sets) (filter|transform|asMap|reverse|partition)");
+
     /**
      * The calls whose result shows their arguments. A snapshot stores an unmodifiable result like a copy. It refuses a modifiable one, or
      * fills it in place if a field begins with it.
@@ -24,8 +28,8 @@ final class Views {
     static final Pattern OF_ARGUMENTS = Pattern.compile(
             "(java/util/Collections|com/google/common/collect/\\w+|org/apache/commons/\\S+) unmodifiable"
                     + "|java/util/Arrays asList"
-                    + "|com/google/common/collect/(Sets (union|intersection|difference|symmetricDifference)"
-                    + "|(Collections2|Lists|Maps|Sets) (filter|transform|asMap|reverse|partition))");
+                    + "|com/google/common/collect/Sets (union|intersection|difference|symmetricDifference)"
+                    + "|" + COMPUTED.pattern());
 
     private Views() {}
 
