@@ -44,7 +44,7 @@ public record Settings(
               --work DIR         parent of the run's directory (benchmarks/target/stored)
             """;
 
-    /** @param defaults options that are separated by spaces, and that the arguments override */
+    /** The defaults are options that are separated by spaces. The arguments override them. */
     public static Settings parse(String defaults, String[] arguments) {
         List<String> words = new ArrayList<>(List.of(defaults.split(" ", -1)));
         words.addAll(List.of(arguments));

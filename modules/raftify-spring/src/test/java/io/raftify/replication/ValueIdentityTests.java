@@ -60,6 +60,30 @@ class ValueIdentityTests {
                 """.formatted(methods)).context("Shop");
     }
 
+    private ApplicationContextRunner bookings(String booking) throws IOException {
+        return new CheckedApp(directory, booking + """
+                public static class Hotel {
+                    @ReplicatedState final List<Booking> bookings = new ArrayList<>();
+                    @ReplicatedCommand("rename") public void rename(String guest) { bookings.add(bookings.getFirst().withGuest(guest)); }
+                }
+                """).context("Hotel");
+    }
+
+    /** Lombok's {@code @With} generates this method. Only the identity of a class can show which branch has run. */
+    @Test
+    void aCopyThatIsSkippedForTheSameValueIsAcceptedOnlyInARecord() throws IOException {
+        String with = "Booking withGuest(String next) { return guest == next ? this : new Booking(next); }";
+
+        CheckedApp.assertStarts(bookings("record Booking(String guest) { " + with + " }"));
+        CheckedApp.assertRefused(
+                bookings("static class Booking { String guest; Booking(String guest) { this.guest = guest; } " + with
+                        + " }"),
+                "compares a value with ==");
+        CheckedApp.assertRefused(
+                bookings("record Booking(String guest) { " + with.replace("? this", "? null") + " }"),
+                "compares a value with ==");
+    }
+
     private static String nameOf(int method) {
         return "is" + method + "Same";
     }

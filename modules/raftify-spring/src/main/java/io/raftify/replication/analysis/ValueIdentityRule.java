@@ -34,6 +34,7 @@ record ValueIdentityRule(Reach reach, StateWrites writes, Findings findings) {
                 .findFirst()
                 .filter(_ -> operands.stream().noneMatch(this::isNullOrConstant)
                         && !isShortcut(site.code(), operands)
+                        && !onlySavesACopy(site.code())
                         && !asksWhetherChanged(operands.getFirst(), operands.getLast())
                         && !asksWhetherChanged(operands.getLast(), operands.getFirst())
                         && operands.stream().anyMatch(writes::mayBeState))
@@ -68,6 +69,20 @@ record ValueIdentityRule(Reach reach, StateWrites writes, Findings findings) {
                 .flatMap(call -> call.arguments().stream())
                 .flatMap(this::originsOf)
                 .anyMatch(compared::contains);
+    }
+
+    /** Lombok's {@code @With} returns either the record itself, or a new one. It calls no other method of the record. */
+    private boolean onlySavesACopy(Code method) {
+        return method.name().startsWith("with")
+                && method.owner().recordComponents != null
+                && method.results()
+                        .flatMap(reach::sources)
+                        .allMatch(result -> result.opcode() == Opcodes.NEW
+                                || method.isThis(new SourceValue(1, result.instruction())))
+                && method.calls()
+                                .filter(call -> call.owner().equals(method.owner().name))
+                                .count()
+                        == 1;
     }
 
     /** Two reads of one field, or two calls of one method, count as the same origin. */
