@@ -103,6 +103,7 @@ public final class RedisServers implements AutoCloseable {
                 HOST,
                 port,
                 DefaultJedisClientConfig.builder()
+                        .autoNegotiateProtocol(false)
                         .password(password)
                         .socketTimeoutMillis((int) SOCKET_TIMEOUT.toMillis())
                         .build());
