@@ -58,6 +58,10 @@ public final class ShopBenchmark {
               measures the time and the allocated bytes of each command in one JVM; its --help lists the options
             benchmarks/run-shop arrivals [options]
               offers orders at fixed rates, also beyond the capacity; its --help lists the options
+            benchmarks/run-shop latency [options]
+              measures how long one order takes; its --help lists the options
+            benchmarks/run-shop endurance [options]
+              places millions of orders without a pause; its --help lists the options
             """;
 
     private static final List<String> PARTS =
