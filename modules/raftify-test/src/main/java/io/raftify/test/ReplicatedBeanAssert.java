@@ -146,8 +146,12 @@ public final class ReplicatedBeanAssert<T> extends AbstractAssert<ReplicatedBean
                             + " holds no data of a member. Pass a directory that recordTo wrote, a copy of a data directory, or an unpacked backup.",
                     missing);
         } catch (IOException | UnsupportedEntryException failed) {
+            String remedy = failed instanceof UnsupportedEntryException
+                    ? " If you intend a command to give other results, record this build into an empty directory with recordTo."
+                    : "";
             throw new AssertionError(
-                    "The bean " + actual.getName() + " does not replay " + directory + ". " + failed.getMessage(),
+                    "The bean " + actual.getName() + " does not replay " + directory + ". " + failed.getMessage()
+                            + remedy,
                     failed);
         }
         return this;

@@ -51,7 +51,7 @@ class RecordedDataTests {
     void editedCommandFails() {
         assertThatThrownBy(() -> assertThatBean(Edited.class).replays(recording))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContainingAll("'till.add'", "till.sum");
+                .hasMessageContainingAll("'till.add'", "till.sum", "recordTo");
     }
 
     @Test
